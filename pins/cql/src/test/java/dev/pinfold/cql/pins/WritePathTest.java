@@ -340,10 +340,6 @@ class WritePathTest {
     }
   }
 
-  private void decide(String statement) {
-    assertTrue(shared.decide(shared.prepare(statement).bind()).orThrow());
-  }
-
   private Set<String> names(String table) {
     Set<String> names = new HashSet<>();
     shared

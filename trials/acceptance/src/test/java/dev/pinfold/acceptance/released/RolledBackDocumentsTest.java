@@ -23,7 +23,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.bson.Document;
-import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -39,7 +40,7 @@ class RolledBackDocumentsTest {
 
   @TempDir Path directory;
 
-  @AutoClose private DatagramSocket ports;
+  private DatagramSocket ports;
   private Path data;
 
   private final int port = FixedPorts.FIRST;
@@ -54,8 +55,17 @@ class RolledBackDocumentsTest {
     void run(ServerProcess server, MongoCollection<Document> users) throws Exception;
   }
 
-  private void unpack(String kind) throws Exception {
+  @BeforeEach
+  void claimPorts() throws Exception {
     ports = FixedPorts.claim();
+  }
+
+  @AfterEach
+  void releasePorts() {
+    ports.close();
+  }
+
+  private void unpack(String kind) throws Exception {
     Frozen frozen = Frozen.unpack("e2df7b64", "rollback-" + kind, directory);
     data = frozen.file("data");
     frozen

@@ -76,15 +76,19 @@ class WritersTest {
 
   /// Stores the row of another server, whose incarnation has the given version and variant digits.
   private static void addServer(String digits) {
-    String insert =
+    decide(
         "INSERT INTO writers (bucket, writer, incarnation, lease, horizon, stamps, node) VALUES"
-            + " (0, 0, 00000000-0000-%s-000000000000, 1, 0, 0, 'old') IF NOT EXISTS";
-    assertTrue(shared.decide(shared.prepare(insert.formatted(digits)).bind()).orThrow());
+            + " (0, 0, 00000000-0000-"
+            + digits
+            + "-000000000000, 1, 0, 0, 'old') IF NOT EXISTS");
   }
 
   private static void setLease(String lease) {
-    String update = "UPDATE writers SET lease = %s WHERE bucket = 0 AND writer = 0 IF EXISTS";
-    assertTrue(shared.decide(shared.prepare(update.formatted(lease)).bind()).orThrow());
+    decide("UPDATE writers SET lease = " + lease + " WHERE bucket = 0 AND writer = 0 IF EXISTS");
+  }
+
+  private static void decide(String statement) {
+    assertTrue(shared.decide(shared.prepare(statement).bind()).orThrow());
   }
 
   @Test
