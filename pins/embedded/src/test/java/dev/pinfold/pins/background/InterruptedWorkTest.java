@@ -243,6 +243,8 @@ class InterruptedWorkTest {
     services.classes().set(owner.number(), "gold", null);
     clock.advance(Duration.ofSeconds(1));
     runRounds();
+    clock.advance(Duration.ofSeconds(2));
+    runRounds();
 
     assertFalse(failing.get());
     assertEquals(
