@@ -2,7 +2,6 @@ package dev.pinfold.agent;
 
 import dev.pinfold.agent.protocol.Acknowledgement;
 import dev.pinfold.agent.protocol.Coordinator;
-import dev.pinfold.agent.protocol.NamedOrigins;
 import dev.pinfold.agent.protocol.WorkItem;
 import dev.pinfold.agent.session.AgentOptions;
 import dev.pinfold.agent.session.Counter;
@@ -10,7 +9,6 @@ import dev.pinfold.agent.session.Outbox;
 import dev.pinfold.agent.session.ServerOutageLog;
 import dev.pinfold.base.Backoff;
 import dev.pinfold.base.ProblemException;
-import dev.pinfold.model.Priority;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.List;
@@ -104,40 +102,13 @@ final class Acknowledger {
     };
   }
 
-  /// The table's own item has the origins, owner and priority, which a stale response lacks.
-  private void offerUnlessKnown(WorkItem item) {
-    if (!table.has(item.cid(), item.epoch())) {
-      fetcher.offerCurrent(item);
-    }
-  }
-
   private void obey(Acknowledgement.Answer answer) {
     switch (answer) {
       case Acknowledgement.Answer.Accepted _ -> {}
       case Acknowledgement.Answer.Stale stale -> {
         counters.count(Counter.STALE);
-        switch (stale.now()) {
-          case NOTHING -> {}
-          case UNPIN -> fetcher.offerCurrent(WorkItem.unpin(stale.cid(), stale.epoch()));
-          case PIN ->
-              offerUnlessKnown(
-                  new WorkItem(
-                      stale.cid(),
-                      WorkItem.Action.PIN,
-                      stale.recursive(),
-                      stale.epoch(),
-                      0,
-                      List.of(),
-                      null,
-                      0,
-                      Priority.NORMAL,
-                      WorkItem.UNLIMITED,
-                      true,
-                      false,
-                      WorkItem.Backup.NONE,
-                      false,
-                      false,
-                      NamedOrigins.NONE));
+        if (stale.now() == Acknowledgement.Now.UNPIN) {
+          fetcher.offerCurrent(WorkItem.unpin(stale.cid(), stale.epoch()));
         }
       }
     }

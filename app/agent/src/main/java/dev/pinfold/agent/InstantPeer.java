@@ -245,7 +245,6 @@ public final class InstantPeer implements AutoCloseable {
   private static @Nullable WorkItem obey(Acknowledgement.Answer.Stale late) {
     return switch (late.now()) {
       case NOTHING -> null;
-      case PIN -> WorkItem.pin(late.cid(), late.epoch());
       case UNPIN -> WorkItem.unpin(late.cid(), late.epoch());
     };
   }

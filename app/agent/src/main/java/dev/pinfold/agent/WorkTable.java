@@ -318,12 +318,6 @@ final class WorkTable {
     return tasks.containsKey(cid);
   }
 
-  /// Returns whether the table has an item for the CID at this epoch or a later one.
-  synchronized boolean has(String cid, long epoch) {
-    Task task = tasks.get(cid);
-    return task != null && task.latest().epoch() >= epoch;
-  }
-
   /// Returns the latest version of a run's item, which may have more origins than at its start.
   synchronized WorkItem current(Run run) {
     return run.task.item;

@@ -123,7 +123,7 @@ final class AgentTest extends AgentFixture {
   }
 
   @Test
-  void staleReportOfAnUnpinIsFollowedByThePin() {
+  void pinDuringAnUnpinFollowsIt() {
     String cid = pinned(local(1)).getFirst();
     CountDownLatch latch = new CountDownLatch(1);
     proxy.script(
@@ -135,7 +135,7 @@ final class AgentTest extends AgentFixture {
     server.want(WorkItem.unpin(cid, 1));
     agent();
     await(cid, Status.UNPINNING);
-    server.wantSilently(WorkItem.pin(cid, 2));
+    server.want(WorkItem.pin(cid, 2));
     latch.countDown();
     await(cid, Status.PINNED);
     assertEquals(Set.of(cid), pins());

@@ -327,16 +327,14 @@ final class MemoryCoordinator implements Coordinator {
   private Acknowledgement.Answer acknowledge(Acknowledgement ack) {
     Entry entry = entries.get(ack.cid());
     if (entry == null) {
-      return new Acknowledgement.Answer.Stale(
-          ack.cid(), Acknowledgement.Now.NOTHING, ack.epoch(), true);
+      return new Acknowledgement.Answer.Stale(ack.cid(), Acknowledgement.Now.NOTHING, ack.epoch());
     }
     if (entry.item.epoch() != ack.epoch()) {
       Acknowledgement.Now now =
           entry.item.action() == WorkItem.Action.PIN
-              ? Acknowledgement.Now.PIN
+              ? Acknowledgement.Now.NOTHING
               : Acknowledgement.Now.UNPIN;
-      return new Acknowledgement.Answer.Stale(
-          ack.cid(), now, entry.item.epoch(), entry.item.recursive());
+      return new Acknowledgement.Answer.Stale(ack.cid(), now, entry.item.epoch());
     }
     if (entry.status == Status.PINNED && ack.state() == State.PINNING) {
       return new Acknowledgement.Answer.Accepted(ack.cid());

@@ -1947,7 +1947,7 @@ paths:
                     description: '`stale` if the assignment has been superseded and the line had no effect.'
                   now:
                     enum: [none, pin, unpin]
-                    description: With `stale`, the current desired state.
+                    description: With `stale`, `unpin` if the peer may unpin the CID now. Only a server of 1.0.0 responds with `pin`.
                   mode:
                     enum: [recursive, direct]
                     description: The pin mode, if the desired state is `pin`.

@@ -68,7 +68,6 @@ public record Acknowledgement(
   /// The action that the peer should take for a CID after a stale acknowledgement.
   public enum Now {
     NOTHING,
-    PIN,
     UNPIN
   }
 
@@ -81,7 +80,6 @@ public record Acknowledgement(
     /// queue, so ignoring this response only delays it.
     ///
     /// @param epoch the current epoch of the CID at this peer
-    /// @param recursive whether to pin recursively, if the action is a pin
-    record Stale(String cid, Now now, long epoch, boolean recursive) implements Answer {}
+    record Stale(String cid, Now now, long epoch) implements Answer {}
   }
 }

@@ -280,13 +280,11 @@ final class Wire {
         yield new Acknowledgement.Answer.Stale(
             cid,
             switch (now) {
-              case "none" -> Acknowledgement.Now.NOTHING;
-              case "pin" -> Acknowledgement.Now.PIN;
+              case "none", "pin" -> Acknowledgement.Now.NOTHING;
               case "unpin" -> Acknowledgement.Now.UNPIN;
               default -> throw unknown("now", now);
             },
-            number(node, "epoch"),
-            recursive(node));
+            number(node, "epoch"));
       }
       default -> throw unknown("result", result);
     };

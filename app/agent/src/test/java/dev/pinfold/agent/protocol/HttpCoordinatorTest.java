@@ -160,9 +160,9 @@ final class HttpCoordinatorTest {
     assertEquals(
         List.of(
             new Acknowledgement.Answer.Accepted("a"),
-            new Acknowledgement.Answer.Stale("b", Acknowledgement.Now.UNPIN, 9, true),
-            new Acknowledgement.Answer.Stale("c", Acknowledgement.Now.PIN, 10, false),
-            new Acknowledgement.Answer.Stale("d", Acknowledgement.Now.NOTHING, 11, true)),
+            new Acknowledgement.Answer.Stale("b", Acknowledgement.Now.UNPIN, 9),
+            new Acknowledgement.Answer.Stale("c", Acknowledgement.Now.NOTHING, 10),
+            new Acknowledgement.Answer.Stale("d", Acknowledgement.Now.NOTHING, 11)),
         coordinator.acknowledge("p", acks));
     assertEquals(
         """

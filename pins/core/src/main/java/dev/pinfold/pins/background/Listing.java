@@ -28,6 +28,8 @@ public interface Listing<T> {
     }
   }
 
+  /// Reads a page.
+  ///
   /// @param after the token of this page; null for the first one
   Page<T> read(@Nullable String after, int max);
 

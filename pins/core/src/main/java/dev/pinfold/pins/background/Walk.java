@@ -79,7 +79,7 @@ public final class Walk<T> {
 
   /// Continues at a stored [#position], or from the start if it belongs to another timeline.
   public Walk<T> resume(String position) {
-    if (!position.equals(position())) {
+    if (isDone() || !position.equals(position())) {
       String prefix = timeline + " ";
       seek(position.startsWith(prefix) ? position.substring(prefix.length()) : START);
     }
@@ -130,6 +130,7 @@ public final class Walk<T> {
       String token = failed.get(retried++ % failed.size());
       if (visit(token, read(token).items(), action)) {
         failed.remove(token);
+        retries.expire();
       }
     }
     if (ended || (budget != null && !budget.isAvailable())) {

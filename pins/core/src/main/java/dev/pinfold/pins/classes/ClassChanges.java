@@ -55,8 +55,7 @@ public final class ClassChanges {
   /// Exceeds the lifetime of a cached class plus the duration of a write.
   private static final Duration SETTLE = Duration.ofSeconds(30);
 
-  /// The most owners that advance in one step.
-  private static final int OWNERS_MAX = 16;
+  private static final int OWNERS_MAX = 100;
 
   private static final RecordTable<Progress> CHANGES =
       RecordTable.of(RecordKind.CLASS_CHANGES, Progress.class);
@@ -122,7 +121,7 @@ public final class ClassChanges {
         registry, Integer.toString(owner), new Progress(now.toString(), false, false, "", true));
   }
 
-  /// Relabels one page of each owner, and returns whether more can follow at once.
+  /// Relabels one page of the next owner, and returns whether more can follow at once.
   public boolean step() {
     if (olderWriteChecks.isDue()) {
       new ClassRecords(registry)
@@ -132,17 +131,18 @@ public final class ClassChanges {
     // Owners take turns, so a large one delays no other.
     SortedMap<String, Progress> page = CHANGES.list(registry, last, OWNERS_MAX);
     for (Map.Entry<String, Progress> change : page.entrySet()) {
-      int owner = Integer.parseInt(change.getKey());
+      last = change.getKey();
+      int owner = Integer.parseInt(last);
       Progress progress = change.getValue();
       seen.add(new Pass(owner, progress));
       // The time may come from a clock that was ahead.
       Duration age = Duration.between(Instant.parse(progress.changed()), clock.instant()).abs();
       if (!progress.repeat() || age.compareTo(SETTLE) >= 0) {
         progressed |= PeriodicTask.attempt("the owner " + owner, () -> advance(owner, progress));
+        return true;
       }
     }
     if (page.size() == OWNERS_MAX) {
-      last = page.lastKey();
       return true;
     }
     boolean again = progressed;

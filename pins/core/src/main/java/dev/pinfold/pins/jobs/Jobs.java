@@ -72,7 +72,7 @@ public final class Jobs implements AutoCloseable {
     this.services = services;
     this.registry = services.registry();
     this.clock = services.clock();
-    this.lease = Lease.of(registry, "jobs", clock, LEASE);
+    this.lease = Lease.of(registry, "jobs", clock, LEASE).preempt();
   }
 
   /// Counts what a job would touch; of [Order.Failing] the placements, of which a pin may have

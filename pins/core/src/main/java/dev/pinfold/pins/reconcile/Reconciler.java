@@ -85,7 +85,9 @@ public final class Reconciler {
   /// The timeline to which the state in memory belongs; null before the first step.
   private @Nullable String timeline;
 
-  private volatile long restNanos;
+  /// The remaining rest of the one thread that calls [#step].
+  private long restNanos;
+
   private volatile Runnable onWake = () -> {};
   private volatile boolean repairing;
   private volatile boolean confirming;

@@ -57,8 +57,8 @@ public final class Departures {
   private final Clock clock;
   private final List<Consumer<Owner>> cleanups = new CopyOnWriteArrayList<>();
 
-  /// The walks through the requests, by owner.
-  private final Map<String, Walk<PinRequest>> walks = new HashMap<>();
+  /// The walks through the requests of each departing owner.
+  private final Map<Departure, Walk<PinRequest>> walks = new HashMap<>();
 
   /// While idle, the interval between the checks for removals that another server has started.
   private final Interval polls;
@@ -222,7 +222,7 @@ public final class Departures {
       return false;
     }
     List<Departure> all = all();
-    walks.keySet().retainAll(all.stream().map(Departure::owner).toList());
+    walks.keySet().retainAll(all);
     boolean more = false;
     for (Departure departure : all) {
       polls.expire();
@@ -245,7 +245,7 @@ public final class Departures {
     RequestQuery query = RequestQuery.of(owner.number());
     Walk<PinRequest> walk =
         walks.computeIfAbsent(
-            name,
+            departure,
             _ -> new Walk<>(store, Listing.requests(store, KeyRange.ALL, query), PAGE, clock));
     if (!walk.isDone()) {
       if (departure.to() != null) {

@@ -7,6 +7,7 @@ import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.background.FeedFollower;
 import dev.pinfold.pins.background.KeyRange;
 import dev.pinfold.pins.background.Listing;
+import dev.pinfold.pins.background.Pacer;
 import dev.pinfold.pins.background.Walk;
 import dev.pinfold.pins.records.RecordKind;
 import dev.pinfold.pins.records.RecordTable;
@@ -60,7 +61,9 @@ public final class TierSchedule {
     this.registry = registry;
     this.index = new DueIndex(registry);
     this.clock = clock;
-    Walk<Pin> scan = new Walk<>(store, Listing.pins(store, KeyRange.ALL), PAGE, clock);
+    Walk<Pin> scan =
+        new Walk<>(store, Listing.pins(store, KeyRange.ALL), PAGE, clock)
+            .limitedBy(new Pacer.Budget(clock));
     this.follower = new FeedFollower<>(store, KeyRange.ALL, scan, clock);
   }
 
