@@ -121,9 +121,7 @@ public enum RecordKind {
       Transfer.omitted("They are positions in the change feed of this particular store.")),
   TIER_DUE("tier-due", Transfer.omitted("One scan of the pins rebuilds the index.")),
   TIER_PROGRESS(
-      "tier-progress",
-      Transfer.omitted(
-          "It has positions in the change feed and the index of this particular store.")),
+      "tier-progress", Transfer.omitted("It describes the index of this particular store.")),
   TRACKED_NAME_COUNT(
       "tracked-name-count",
       Transfer.omitted("The next scan of the tracked names counts them again.")),
