@@ -69,6 +69,8 @@ public final class StatusLease<S> {
   /// Starts the name of a holder that yields to any other server.
   private static final String STANDBY = "standby-";
 
+  /// The record of the lease.
+  ///
   /// @param turn increases with each renewal
   public record Stored<S>(String holder, long turn, S status) implements Lease.Held {}
 

@@ -117,7 +117,6 @@ public final class Move implements AutoCloseable {
 
   /// Begins to move all pins from the store that serves to an empty one.
   ///
-
   /// @param rate the most pins copied or compared per second; 0 for no limit
   /// @throws ProblemException `move_under_way`, `target_not_empty`
   static Move begin(Backend to, Serving serving, int rate, Clock clock) {

@@ -2,6 +2,7 @@ package dev.pinfold.cql.pins;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import com.datastax.oss.driver.api.core.cql.Row;
 import dev.pinfold.cql.Emptying;
 import dev.pinfold.cql.SharedKeyspace;
 import dev.pinfold.cql.session.Cql;
@@ -9,8 +10,11 @@ import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.rules.PinRules;
 import dev.pinfold.pins.rules.RetryPolicy;
 import dev.pinfold.pins.testkit.RegistryContract;
+import java.lang.reflect.Proxy;
 import java.time.Clock;
+import java.util.List;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -41,6 +45,38 @@ class CqlRegistryTest extends RegistryContract {
       assertEquals(Set.of("a"), store.registry().list("jobs", "", 9).keySet());
       other.registry().remove("jobs", "a");
       assertEquals(Set.of(), store.registry().list("jobs", "", 9).keySet());
+    }
+  }
+
+  @Test
+  void listByPrefixReadsOnlyItsOwnRows() {
+    for (int i = 10; i < 50; i++) {
+      store.registry().put("server", "r" + i, new byte[] {'1'});
+    }
+    Thread caller = Thread.currentThread();
+    AtomicInteger rows = new AtomicInteger();
+    Cql counting =
+        (Cql)
+            Proxy.newProxyInstance(
+                Cql.class.getClassLoader(),
+                new Class<?>[] {Cql.class},
+                (_, method, arguments) -> {
+                  Object result = method.invoke(cql, arguments);
+                  if (method.getName().equals("all") && Thread.currentThread().equals(caller)) {
+                    ((List<?>) result)
+                        .stream()
+                            .flatMap(bucket -> ((List<?>) bucket).stream())
+                            .filter(row -> ((Row) row).getColumnDefinitions().contains("json"))
+                            .forEach(_ -> rows.incrementAndGet());
+                  }
+                  return result;
+                });
+    try (CqlPinStore other =
+        CqlPinStore.open(counting, new PinRules(RetryPolicy.DEFAULT), Clock.systemUTC(), "other")) {
+      rows.set(0);
+
+      assertEquals(10, other.registry().list("server", "r2", "", 1_000).size());
+      assertEquals(10, rows.get());
     }
   }
 

@@ -34,7 +34,7 @@ final class DocumentWatch implements ChangeWatch {
 
   @Override
   public void drain(BiConsumer<String, String> records, IntConsumer accounts) {
-    for (int account : charged) {
+    for (int account : List.copyOf(charged)) {
       charged.remove(account);
       accounts.accept(account);
     }

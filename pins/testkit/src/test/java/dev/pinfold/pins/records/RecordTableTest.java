@@ -40,6 +40,10 @@ class RecordTableTest {
       List<Part> parts,
       Map<String, Part> named) {
 
+    @SuppressWarnings({
+      "UnusedMethod",
+      "EffectivelyPrivate"
+    }) // Jackson must not take it for a field.
     public boolean isEmpty() {
       return parts.isEmpty();
     }
