@@ -254,7 +254,7 @@ final class Safety {
         || outages.getOrDefault(replica, Long.MIN_VALUE) >= Math.max(unknownSince, unpin.decided);
   }
 
-  private void recordFulfilled() {
+  void recordFulfilled() {
     long now = world.scheduler.now();
     for (Clients.Accepted request : world.clients.requests()) {
       if (!request.replaced().isEmpty()

@@ -93,6 +93,7 @@ public final class World {
     lies.recordUncontested();
     tiers.checkStays();
     clients.poll();
+    safety.recordFulfilled();
   }
 
   private void checkSafety() {
