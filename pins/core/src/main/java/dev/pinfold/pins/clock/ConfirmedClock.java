@@ -76,7 +76,7 @@ public final class ConfirmedClock {
   }
 
   /// The stored part of the state. The fields of the same names describe it.
-  private record Saved(Instant time, boolean assumed, Duration setback) {}
+  private record Saved(Instant time, Duration advance, Duration setback) {}
 
   private static final RecordTable<Saved> TABLE = RecordTable.of(RecordKind.SERVER, Saved.class);
 
@@ -90,11 +90,12 @@ public final class ConfirmedClock {
   private Reading confirmed;
   private boolean suspended;
 
-  /// Whether only this server's own steady clock has confirmed the last jump.
-  private boolean assumed;
+  /// How far the confirmed time is ahead by the jumps that only this server's own steady clock has
+  /// confirmed.
+  private Duration advance = Duration.ZERO;
 
-  /// The size of a jump backwards from an assumed time. It may have been a correction, so a return
-  /// to that time leaves this gap.
+  /// The part of the [#advance] that a jump backwards has undone. That may have been a correction,
+  /// so a return to the confirmed time leaves this gap.
   private Duration setback = Duration.ZERO;
 
   /// The stored time as this server last read or wrote it.
@@ -114,7 +115,7 @@ public final class ConfirmedClock {
     Saved saved = load();
     if (saved != null) {
       this.stored = saved.time();
-      this.assumed = saved.assumed();
+      this.advance = saved.advance();
       this.setback = saved.setback();
     }
     this.clock = new SteadyClock(wall);
@@ -179,15 +180,16 @@ public final class ConfirmedClock {
                       + " repeat the command")
               .with("server_time", now.time()));
     }
-    save(new Saved(now.time(), false, Duration.ZERO));
+    save(new Saved(now.time(), Duration.ZERO, Duration.ZERO));
     synchronized (this) {
       accept(now, false);
     }
   }
 
   private void accept(Reading now, boolean bySteadyClock) {
+    Duration ahead = advance.plus(Duration.between(confirmed.projectTo(now), now.time()));
+    advance = bySteadyClock && ahead.isPositive() ? ahead : Duration.ZERO;
     confirmed = now;
-    assumed = bySteadyClock;
     setback = Duration.ZERO;
   }
 
@@ -207,7 +209,7 @@ public final class ConfirmedClock {
   }
 
   private synchronized Saved snapshot(Instant time) {
-    return new Saved(time, assumed, setback);
+    return new Saved(time, advance, setback);
   }
 
   /// Adds a setback to the stored time, unless another server has confirmed a later one.
@@ -230,8 +232,8 @@ public final class ConfirmedClock {
     boolean agrees = SteadyClock.agree(expected, now.time());
     Duration gap = agrees ? setback : Duration.between(expected, now.time()).abs();
     if (gap.isPositive()) {
-      if (assumed && now.time().isBefore(expected)) {
-        setback = gap;
+      if (!agrees && now.time().isBefore(expected)) {
+        setback = Collections.min(List.of(gap, advance));
       }
       Duration required = Collections.min(List.of(gap, STEADY_MAX));
       Duration remaining = required.minus(now.steady());
