@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Declared sizes include repeated blocks and blocks that the daemon already has. An estimate that
 /// does not fit is therefore refined, starting with the largest links. No leaf is fetched for that.
+/// A subtree first counts as stored if its last leaf is, and the remaining reads then check that.
 public final class SizeHint {
   public static final long UNKNOWN = -1;
 
@@ -40,7 +41,13 @@ public final class SizeHint {
   private final Set<Cid> seen = new HashSet<>();
   private final Queue<Sized> open =
       new PriorityQueue<>(Comparator.comparingLong(Sized::bytes).reversed());
+
+  /// The subtrees that count as stored although only their last path was read.
+  private final Queue<Sized> sampled =
+      new PriorityQueue<>(Comparator.comparingLong(Sized::bytes).reversed());
+
   private long total;
+  private long missing;
   private long fetchedBytes;
   private int fetches;
   private int reads;
@@ -68,12 +75,23 @@ public final class SizeHint {
     if (root.codec() != Cid.DAG_PB || !hint.expand(root, room > 0)) {
       return UNKNOWN;
     }
-    hint.refine(Math.max(0, room), limit);
-    return hint.total;
+    return hint.estimate(Math.max(0, room), limit);
+  }
+
+  private long estimate(long room, long limit) {
+    refine(room, limit);
+    long estimate = total;
+    // Another DAG can share the last leaf of a subtree, and none of the others.
+    while (total <= room && !sampled.isEmpty() && reads++ < READS_MAX) {
+      expand(sampled.remove().cid(), false);
+      refine(room, limit);
+      estimate = reads < READS_MAX ? total : estimate;
+      progress.run();
+    }
+    return estimate;
   }
 
   private void refine(long room, long limit) {
-    long missing = 0;
     while (total > room
         && missing <= (total > limit ? limit : room)
         && !open.isEmpty()
@@ -84,7 +102,12 @@ public final class SizeHint {
               && link.bytes() > BLOCK_BYTES_MAX
               && fetches < FETCHES_MAX
               && fetchedBytes < Math.min(room / 8, BLOCK_BYTES_MAX);
-      if (seemsStored(link.cid()) || (expandable && expand(link.cid(), true))) {
+      if (seemsStored(link.cid())) {
+        total -= link.bytes();
+        if (link.cid().codec() == Cid.DAG_PB) {
+          sampled.add(link);
+        }
+      } else if (expandable && expand(link.cid(), true)) {
         total -= link.bytes();
       } else {
         missing += link.bytes();

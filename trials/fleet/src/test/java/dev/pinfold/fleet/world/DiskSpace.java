@@ -222,6 +222,13 @@ final class DiskSpace {
         .allMatch(block -> block.data().length <= disk.freeBytes());
   }
 
+  /// Requires that the reserve is unused, without the allowance for root blocks.
+  void expectReserve() {
+    if (room() < 0) {
+      throw new Violation("reserve", "%s uses %d bytes of its reserve".formatted(host, -room()));
+    }
+  }
+
   /// Checks a new placement of content whose true size the server knows.
   void checkAssignment(Block root) {
     recordRoom(visibleRoom());

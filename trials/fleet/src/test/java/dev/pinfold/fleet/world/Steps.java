@@ -87,6 +87,7 @@ final class Steps {
       case "lose-pins" -> onHost(host -> host.losePins(Contents.ROOTS));
       case "lose-pin" -> onHost(host -> host.losePins(List.of(block())));
       case "expect-reads" -> onHost(host -> world.movement.expectReads(host, block(), number()));
+      case "expect-reserve" -> onHost(host -> host.space.expectReserve());
       case "pin-by-hand" -> onHost(host -> world.manualPins.pin(host, block()));
       case "snapshot" -> onHost(Host::takeSnapshot);
       case "clone" -> onHost(world.clones::start);
