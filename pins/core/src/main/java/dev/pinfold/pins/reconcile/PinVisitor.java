@@ -152,12 +152,13 @@ final class PinVisitor {
       busy = transfers.busy(pin, urgent, state);
     }
     // As a busy peer, the target of a failed move is chosen only if no other is as good.
-    boolean move = urgency == Urgency.MOVE && removed == null && Planner.canMove(pin);
+    boolean movable = urgency != Urgency.SEARCH && removed == null && Planner.canMove(pin);
     // A pin on all peers is not misplaced while it lacks one, so no visit would follow a backoff.
     Predicate<String> failed =
         peer ->
-            move
+            movable
                 && entry.failedTargets.contains(peer)
+                && !isRepairTarget(assessment, peer)
                 && !assessment.topology().isRequired(assessment.replicas().requirements(), peer);
     Predicate<String> backingOff = failed.and(_ -> queue.isBackingOff(pin.cid()));
     Planner.Plan plan =
@@ -180,6 +181,12 @@ final class PinVisitor {
       awaitWindow(entry, urgency);
     }
     return null;
+  }
+
+  /// Returns whether a peer is in a class that lacks a replica. A copy to another peer is a move.
+  private static boolean isRepairTarget(Assessment assessment, String peer) {
+    return assessment.classes().stream()
+        .anyMatch(each -> !each.isComplete() && each.pool().contains(peer));
   }
 
   /// A peer that has rejoined keeps its placements, or nothing would ever unpin them.
