@@ -7,6 +7,7 @@ import dev.pinfold.base.ProblemException;
 import dev.pinfold.content.blocks.AbsentBytes;
 import dev.pinfold.content.blocks.BlockChecker;
 import dev.pinfold.content.blocks.BlockChecker.Damage;
+import dev.pinfold.content.blocks.SizeHint;
 import dev.pinfold.content.kubo.KuboBlocks;
 import dev.pinfold.model.Cid;
 import java.lang.System.Logger;
@@ -25,6 +26,9 @@ final class SpaceEstimator {
 
   /// The result for a DAG that could not be read.
   private static final long UNKNOWN = -1;
+
+  /// The result for a DAG whose nodes may be fetched only after a garbage collection.
+  private static final long DEFERRED = -2;
 
   /// The nodes of one DAG may use this fraction of the free space.
   private static final int BUDGET_FRACTION = 64;
@@ -80,7 +84,11 @@ final class SpaceEstimator {
       try {
         for (EstimateRequest request : requests) {
           watch.awaitUp();
-          found.put(request.cid(), estimateOrUnknown(request));
+          long absent = estimateOrUnknown(request);
+          found.put(request.cid(), absent);
+          if (barelyFits(absent)) {
+            break;
+          }
         }
         // The server compares the results with the free space in the same heartbeat.
         disk.remeasure();
@@ -90,6 +98,15 @@ final class SpaceEstimator {
       }
       onResults.run();
     }
+  }
+
+  /// Returns whether the nodes of further DAGs could take the space that a DAG needs. The server
+  /// repeats the remaining requests after it has assigned this one.
+  private boolean barelyFits(long absent) {
+    long free = disk.freeBytes();
+    return absent > 0
+        && absent <= free
+        && absent > free - free / WASTE_FRACTION - SizeHint.BLOCK_BYTES_MAX;
   }
 
   private synchronized List<EstimateRequest> awaitBatch() throws InterruptedException {
@@ -162,6 +179,6 @@ final class SpaceEstimator {
       }
     }
     // The server would remember that the DAG does not fit, although a collection may show it does.
-    return !mayFetch && walk.hasSkippedNodes() && absent > free ? UNKNOWN : absent;
+    return !mayFetch && walk.hasSkippedNodes() && absent > free ? DEFERRED : absent;
   }
 }

@@ -5922,7 +5922,7 @@ components:
                 $ref: "#/components/schemas/Cid"
               absent_bytes:
                 type: integer
-                description: An upper bound of the bytes that the daemon lacks, or -1 if the pin could not be read.
+                description: An upper bound of the bytes that the daemon lacks; -1 if the pin could not be read, or -2 if the agent first needs a garbage collection.
         clock:
           type: object
           required: [time, steady_ms]

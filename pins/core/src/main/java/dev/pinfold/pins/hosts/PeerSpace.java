@@ -125,7 +125,7 @@ public final class PeerSpace {
 
   /// Notes a pin that does not fit as a whole, unless it could not fit with shared blocks either.
   public synchronized void requestEstimate(Cid cid, long size) {
-    if (free > 0 && size <= capacityBytes() && unestimated.size() <= UNESTIMATED_MAX) {
+    if (free > 0 && size > 0 && size <= capacityBytes() && unestimated.size() <= UNESTIMATED_MAX) {
       unestimated.add(cid);
     }
   }

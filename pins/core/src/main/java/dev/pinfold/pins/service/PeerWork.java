@@ -460,8 +460,9 @@ public final class PeerWork {
           if (isFailedMove(acknowledge, outcomes.get(i))) {
             reconciler.moveFailed(acknowledge.peer(), acknowledge.cid());
           }
-          if (outcomes.get(i) instanceof Outcome.Done) {
+          if (outcomes.get(i) instanceof Outcome.Done(Pin pin, _, _)) {
             reconciler.reported(acknowledge.peer(), acknowledge.cid());
+            estimates.reported(acknowledge.peer(), pin);
           }
           if (leases.end(acknowledge.peer(), acknowledge.cid(), acknowledge.epoch())) {
             roomy.add(acknowledge.peer());

@@ -561,6 +561,7 @@ public final class Peers {
         this::isAvailable,
         this::topology,
         this::markFull,
+        (id, bytes) -> awaited.miss(List.of(new Absence(id, true, bytes))),
         this::olderWrite,
         mark::holdsUnpins);
   }

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.ObjLongConsumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
@@ -32,6 +33,7 @@ public final class FleetSpace {
   ///
   /// @param available selects the peers whose agent and daemon are up
   /// @param markFull records that a peer's daemon has failed to write
+  /// @param awaitRoom has the reconciler visit all pins once a peer has room for some bytes
   /// @param olderWrite the last heartbeat that a version without [PeerBytes] has stored
   public record Fleet(
       Supplier<List<String>> peers,
@@ -39,6 +41,7 @@ public final class FleetSpace {
       Predicate<String> available,
       Supplier<Topology> topology,
       Consumer<String> markFull,
+      ObjLongConsumer<String> awaitRoom,
       Supplier<Instant> olderWrite,
       BooleanSupplier holdsUnpins) {}
 

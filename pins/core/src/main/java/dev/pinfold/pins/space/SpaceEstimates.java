@@ -28,15 +28,18 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /// Finds room for pins that share blocks with a peer's content.
 ///
 /// The server knows only the whole size of a pin. If a pin lacks a replica and does not fit on a
 /// peer, that peer's agent is asked how many bytes its daemon lacks, and the pin is allocated again
-/// with the result. The questions are in the registry, because the agent may use another server.
+/// with the result. A placement that has failed for lack of space is retried in the same way. The
+/// questions are in the registry, because the agent may use another server.
 ///
 /// Further content never makes a pin fit, because it uses at least as much space as it shares. A
-/// pin that does not fit is therefore dropped, unless it fits without the peer's pending pins.
+/// pin that does not fit is therefore dropped, unless it fits without the peer's pending pins. It
+/// is visited again when the peer has room for its absent bytes.
 ///
 /// Thread-safe.
 public final class SpaceEstimates {
@@ -44,7 +47,11 @@ public final class SpaceEstimates {
   /// The most questions in one heartbeat response.
   public static final int BATCH_MAX = 32;
 
-  /// A peer whose free space has not grown is asked about a pin at most this often.
+  /// The result of an agent that may fetch no further nodes until a garbage collection.
+  public static final long DEFERRED = -2;
+
+  /// Unless a peer's free space has grown, a question that added no placement is repeated at most
+  /// this often.
   private static final Duration REPEAT = Duration.ofMinutes(10);
 
   private static final int REMEMBERED_MAX = 100_000;
@@ -71,11 +78,11 @@ public final class SpaceEstimates {
 
   private record Key(String peer, Cid cid) {}
 
-  private record Asked(long freeBytes, Interval repeat) {}
+  private record Answered(long freeBytes, Interval repeat) {}
 
-  private record Load(long pinned, long pending) {
+  private record Load(long pinned, long pending, long free) {
     static Load of(PeerSpace space) {
-      return new Load(space.pinnedBytes(), space.pendingBytes());
+      return new Load(space.pinnedBytes(), space.pendingBytes(), space.freeBytes());
     }
 
     String mark() {
@@ -89,10 +96,11 @@ public final class SpaceEstimates {
   private final FleetSpace.Fleet fleet;
   private final Runnable visitAll;
   private final Clock clock;
-  private final Cache<Key, Asked> asked = Caffeine.newBuilder().maximumSize(REMEMBERED_MAX).build();
+  private final Cache<Key, Answered> answers =
+      Caffeine.newBuilder().maximumSize(REMEMBERED_MAX).build();
 
-  /// The pinned bytes of each peer when this server sent it the running batch.
-  private final Map<String, Long> pinnedAtStart = new ConcurrentHashMap<>();
+  /// The load of each peer when this server sent it the running batch.
+  private final Map<String, Load> starts = new ConcurrentHashMap<>();
 
   /// @param visitAll has the reconciler visit all pins
   public SpaceEstimates(
@@ -113,56 +121,47 @@ public final class SpaceEstimates {
   /// Stores the questions that allocations have noted. Returns false, because it leaves no work.
   public boolean step() {
     List<String> peers = fleet.peers().get();
-    pinnedAtStart.keySet().retainAll(Set.copyOf(peers));
+    starts.keySet().retainAll(Set.copyOf(peers));
     for (String peer : peers) {
       PeerSpace space = fleet.spaces().apply(peer);
       List<Cid> noted = space.takeUnestimated();
       List<Cid> due = noted.stream().filter(cid -> isDue(peer, cid, space)).toList();
       if (!due.isEmpty()) {
-        store(peer, space, due, noted.size() > PeerSpace.UNESTIMATED_MAX);
+        store(peer, due, noted.size() > PeerSpace.UNESTIMATED_MAX);
       }
     }
     return false;
   }
 
+  /// Notes a question if a peer's report has left its placement waiting for disk space.
+  public void reported(String peer, @Nullable Pin pin) {
+    PeerSpace space = fleet.spaces().apply(peer);
+    if (pin != null && !space.fits(pin.size()) && WaitingPins.isWaiting(pin, peer, fleet)) {
+      space.requestEstimate(pin.cid(), pin.size());
+    }
+  }
+
   private boolean isDue(String peer, Cid cid, PeerSpace space) {
-    Asked last = asked.getIfPresent(new Key(peer, cid));
+    Answered last = answers.getIfPresent(new Key(peer, cid));
     return last == null
         || space.freeBytes() - last.freeBytes() > space.capacityBytes() / 100
         || last.repeat().isDue();
   }
 
-  private void store(String peer, PeerSpace space, List<Cid> cids, boolean overflowed) {
-    Open stored =
-        update(
-            peer,
-            old -> {
-              boolean full = overflowed;
-              for (Cid cid : cids) {
-                if (old.pins.size() < PeerSpace.UNESTIMATED_MAX || old.has(cid)) {
-                  old.pins.put(cid.toString(), "");
-                } else {
-                  full = true;
-                }
-              }
-              return new Open(old.pins, old.overflowed || full, old.useful);
-            });
-    cids.stream().filter(stored::has).forEach(cid -> remember(peer, cid, space));
-  }
-
-  private void remember(String peer, Cid cid, PeerSpace space) {
-    asked.put(new Key(peer, cid), new Asked(space.freeBytes(), Interval.started(clock, REPEAT)));
-  }
-
-  /// The agent may have fetched nodes for its result. Their collection is no reason to ask again.
-  private void rememberResult(String peer, Cid cid, PeerSpace space) {
-    asked
-        .asMap()
-        .merge(
-            new Key(peer, cid),
-            new Asked(space.freeBytes(), Interval.started(clock, REPEAT)),
-            (before, now) ->
-                new Asked(Math.max(before.freeBytes(), now.freeBytes()), now.repeat()));
+  private void store(String peer, List<Cid> cids, boolean overflowed) {
+    update(
+        peer,
+        old -> {
+          boolean full = overflowed;
+          for (Cid cid : cids) {
+            if (old.pins.size() < PeerSpace.UNESTIMATED_MAX || old.has(cid)) {
+              old.pins.put(cid.toString(), "");
+            } else {
+              full = true;
+            }
+          }
+          return new Open(old.pins, old.overflowed || full, old.useful);
+        });
   }
 
   /// Returns whether a peer has an open question about a pin.
@@ -172,7 +171,7 @@ public final class SpaceEstimates {
 
   /// Allocates the pins that fit according to an agent's results, and returns its next questions.
   ///
-  /// @param results the absent bytes of each pin; negative if the agent could not read it
+  /// @param results the absent bytes of each pin; -1 if the agent could not read it, or [#DEFERRED]
   public List<Question> heartbeat(String peer, Map<Cid, Long> results) {
     Open record = read(peer);
     if (record.pins.isEmpty()) {
@@ -191,7 +190,9 @@ public final class SpaceEstimates {
     List<Question> questions = new ArrayList<>();
     List<Cid> obsolete = new ArrayList<>(next);
     for (Pin pin : PinBatches.existing(store, next)) {
-      if (!pin.isReleased() && pin.size() > 0 && !pin.placements().containsKey(peer)) {
+      // The server that noted the question may not know the last result.
+      if (isNeeded(pin, peer) && isDue(peer, pin.cid(), space)) {
+        answers.invalidate(new Key(peer, pin.cid()));
         questions.add(new Question(pin.cid(), pin.size(), pin.mode(), !hasLiveHolder(pin)));
         obsolete.remove(pin.cid());
       }
@@ -204,8 +205,14 @@ public final class SpaceEstimates {
             return old;
           });
     }
-    pinnedAtStart.put(peer, load.pinned());
+    starts.put(peer, load);
     return questions;
+  }
+
+  private boolean isNeeded(Pin pin, String peer) {
+    return !pin.isReleased()
+        && pin.size() > 0
+        && (!pin.placements().containsKey(peer) || WaitingPins.isWaiting(pin, peer, fleet));
   }
 
   private boolean hasLiveHolder(Pin pin) {
@@ -219,26 +226,40 @@ public final class SpaceEstimates {
   /// Returns the record afterwards.
   private Open apply(String peer, PeerSpace space, List<Cid> cids, Map<Cid, Long> results) {
     Load load = Load.of(space);
+    Load start = starts.getOrDefault(peer, new Load(0, 0, load.free()));
     // The result does not include the blocks that arrived after the agent had looked for them.
-    long arrived =
-        load.pending() + Math.max(0, load.pinned() - pinnedAtStart.getOrDefault(peer, 0L));
-    List<Cid> fitting = new ArrayList<>();
+    long arrived = load.pending() + Math.max(0, load.pinned() - start.pinned());
+    // The agent may have fetched nodes for its result. Their collection is no reason to ask again.
+    Answered answer =
+        new Answered(Math.max(start.free(), load.free()), Interval.started(clock, REPEAT));
+    List<Command> fitting = new ArrayList<>();
     List<Cid> waiting = new ArrayList<>();
-    for (Cid cid : cids) {
+    for (Pin pin : PinBatches.existing(store, cids)) {
+      Cid cid = pin.cid();
       long absent = results.getOrDefault(cid, -1L);
-      if (absent >= 0 && space.fits(absent)) {
+      boolean placed = pin.placements().containsKey(peer);
+      if (absent < 0) {
+        if (absent == DEFERRED && !placed) {
+          long least = Math.min(start.free(), load.free());
+          fleet.awaitRoom().accept(peer, least + space.capacityBytes() / 100 + 1);
+        }
+      } else if (space.fits(absent) && !placed) {
         space.estimated(cid, absent, clock.instant());
-        asked.invalidate(new Key(peer, cid));
-        fitting.add(cid);
-      } else if (absent >= 0 && arrived > 0 && absent - arrived <= space.unusedBytes()) {
+        fitting.add(new Command.Assign(cid, writer.allocator(), null, null));
+      } else if (space.fits(absent)) {
+        // If this attempt fails too, the next one waits for its backoff.
+        answers.put(new Key(peer, cid), answer);
+        fitting.add(new Command.Recover(cid, peer));
+      } else if (arrived > 0 && absent - arrived <= space.unusedBytes()) {
         waiting.add(cid);
-      } else if (absent >= 0) {
-        rememberResult(peer, cid, space);
       } else {
-        asked.invalidate(new Key(peer, cid));
+        answers.put(new Key(peer, cid), answer);
+        if (!placed) {
+          fleet.awaitRoom().accept(peer, absent);
+        }
       }
     }
-    assign(fitting);
+    write(fitting);
     // Without pending pins, the next result is final, and need not wait for a change.
     String mark = load.pending() > 0 ? load.mark() : "";
     return update(
@@ -251,12 +272,8 @@ public final class SpaceEstimates {
   }
 
   /// After a failure of the store, the questions stay open, and the agent repeats its results.
-  private void assign(List<Cid> cids) {
-    List<Submission> assignments =
-        cids.stream()
-            .map(cid -> Submission.of(new Command.Assign(cid, writer.allocator(), null, null)))
-            .toList();
-    for (Outcome outcome : writer.apply(assignments)) {
+  private void write(List<Command> commands) {
+    for (Outcome outcome : writer.apply(commands.stream().map(Submission::of).toList())) {
       if (!(outcome instanceof Outcome.Refused(Problem problem))
           || StoreFailures.isRetryable(problem)) {
         outcome.orThrow();

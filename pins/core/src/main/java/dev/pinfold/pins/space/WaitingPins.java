@@ -22,7 +22,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /// Requeues the placements that wait for their peer's disk when it has more space, or accepts
 /// writes again. Without this, they would wait for their backoff. Used by one thread.
@@ -81,7 +80,7 @@ final class WaitingPins {
   }
 
   private void requeue(String peer, PeerSpace space, List<Pin> page) {
-    List<Pin> waiting = page.stream().filter(pin -> isWaiting(pin.placements().get(peer))).toList();
+    List<Pin> waiting = page.stream().filter(pin -> isWaiting(pin, peer, fleet)).toList();
     List<Submission> retries =
         reserveSpace(waiting, space).stream()
             .map(pin -> Submission.of(new Command.Recover(pin.cid(), peer)))
@@ -98,10 +97,9 @@ final class WaitingPins {
     List<Pin> unmeasured = new ArrayList<>();
     for (Pin pin : waiting) {
       long bytes = PeerSpace.bytesOf(pin, fleet.spaces());
-      if (!space.fits(bytes) || hasSubstitutes(pin)) {
-        continue;
-      }
-      if (bytes == 0) {
+      if (!space.fits(bytes)) {
+        space.requestEstimate(pin.cid(), bytes);
+      } else if (bytes == 0) {
         unmeasured.add(pin);
       } else {
         space.reserve(bytes);
@@ -116,13 +114,15 @@ final class WaitingPins {
     return fitting;
   }
 
-  /// Returns whether enough other peers have or are fetching a pin, so that a retry would only
-  /// create garbage.
-  private boolean hasSubstitutes(Pin pin) {
-    return Assessment.of(Replicas.of(pin), fleet.available(), fleet.topology().get()).isSaturated();
-  }
-
-  private static boolean isWaiting(@Nullable Placement placement) {
-    return placement != null && Cause.of(placement.error()).awaitsDisk() && placement.due() != null;
+  /// Returns whether a placement waits for its peer's disk, and is still needed. If enough other
+  /// peers have or are fetching the pin, a retry would only create garbage.
+  static boolean isWaiting(Pin pin, String peer, FleetSpace.Fleet fleet) {
+    Placement placement = pin.placements().get(peer);
+    return placement != null
+        && placement.status() == PlacementStatus.FAILED
+        && Cause.of(placement.error()).awaitsDisk()
+        && placement.due() != null
+        && !Assessment.of(Replicas.of(pin), fleet.available(), fleet.topology().get())
+            .isSaturated();
   }
 }

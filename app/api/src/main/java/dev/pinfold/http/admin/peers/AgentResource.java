@@ -239,7 +239,8 @@ public final class AgentResource {
     for (JsonValue value : heartbeat.object().required("estimates").asElements()) {
       value.asObject().required("absent_bytes");
       Members result = Members.of(value.asObject());
-      results.put(cid(result), result.number("absent_bytes", 0, -1, Long.MAX_VALUE));
+      results.put(
+          cid(result), result.number("absent_bytes", 0, SpaceEstimates.DEFERRED, Long.MAX_VALUE));
     }
     return results;
   }
