@@ -2,9 +2,12 @@ package dev.pinfold.pins.reconcile;
 
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
-import dev.pinfold.model.PinDigests;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.allocation.Allocators;
+import dev.pinfold.pins.background.KeyRange;
+import dev.pinfold.pins.background.Listing;
+import dev.pinfold.pins.background.Walk;
+import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.Deque;
@@ -12,7 +15,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /// Finds the moves of a rebalance and of its dry run. It reads the pins of the fullest peers, at
 /// most once per [Phase].
@@ -37,20 +39,19 @@ final class MoveFinder {
     ANY
   }
 
-  private static final class Cursor {
-    private final Deque<Pin> pins = new ArrayDeque<>();
-    private @Nullable Cid after;
-    private boolean atEnd;
-  }
+  /// The pins of one peer, and those of its current page that have yet to be offered.
+  private record Cursor(Walk<Pin> walk, Deque<Pin> pins) {}
 
   private final PinStore store;
+  private final InstantSource clock;
 
   private final Map<String, Cursor> cursors = new HashMap<>();
   private Phase phase = Phase.LARGE;
   private boolean exhausted;
   private long visited;
 
-  MoveFinder(PinStore store) {
+  MoveFinder(PinStore store, InstantSource clock) {
+    this.clock = clock;
     this.store = store;
   }
 
@@ -78,10 +79,10 @@ final class MoveFinder {
     boolean direct = phase != Phase.ANY;
     int waiting = 0;
     for (String source : balance.sources(direct)) {
-      Cursor cursor = cursors.computeIfAbsent(source, _ -> new Cursor());
+      Cursor cursor = cursors.computeIfAbsent(source, this::cursor);
       Pin pin = cursor.pins.peekFirst();
       if (pin == null) {
-        if (!cursor.atEnd) {
+        if (!cursor.walk.hasEnded()) {
           read(source, cursor, state);
           return true;
         }
@@ -105,13 +106,16 @@ final class MoveFinder {
     return waiting == 0 && !exhausted;
   }
 
+  private Cursor cursor(String peer) {
+    return new Cursor(
+        new Walk<>(store, Listing.placed(store, KeyRange.ALL, peer), PAGE, clock),
+        new ArrayDeque<>());
+  }
+
   private void read(String source, Cursor cursor, FleetState state) {
-    PinStore.PinPage page = store.placed(source, PinDigests.allBuckets(), cursor.after, PAGE);
-    List<Pin> movable = page.pins().stream().filter(pin -> isMovable(pin, source, state)).toList();
+    List<Pin> movable =
+        cursor.walk.next().stream().filter(pin -> isMovable(pin, source, state)).toList();
     cursor.pins.addAll(phase == Phase.LARGE ? largest(movable) : movable);
-    String next = page.next();
-    cursor.after = next == null ? null : Cid.parse(next);
-    cursor.atEnd = next == null;
     visited += PAGE;
   }
 

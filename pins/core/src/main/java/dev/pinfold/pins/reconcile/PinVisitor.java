@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 /// Not thread-safe.
 final class PinVisitor {
 
-  /// Keeps the commits short, because requests wait behind them.
+  /// Keeps the commits short, because requests wait for them.
   static final int COPIES_PER_STEP = 64;
 
   /// Between reviews of the whole queue, a step tries this many waiting pins of each urgency.

@@ -136,7 +136,7 @@ public final class Rebalancer {
             return true;
           }
         };
-    MoveFinder search = new MoveFinder(context.store());
+    MoveFinder search = new MoveFinder(context.store(), context.clock());
     FleetState state = context.fleet().state();
     while (!search.isExhausted() && search.visited() < PLANNED_MAX) {
       search.advance(after, state, sink);
@@ -216,7 +216,7 @@ public final class Rebalancer {
       reason = current.balance().isBalanced() ? "" : "no allowed move improves the balance";
       settle(state, search.visited());
     } else if (search == null || search.isExhausted()) {
-      finder = new MoveFinder(context.store());
+      finder = new MoveFinder(context.store(), context.clock());
       current.found = false;
       measurements.expire();
     }

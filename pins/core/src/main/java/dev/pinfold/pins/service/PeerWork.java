@@ -358,7 +358,7 @@ public final class PeerWork {
   private FairQueue fairQueue(String peer) {
     RecentWork recent = arrivals.subscribe(peer);
     return new FairQueue(
-        peer, store, pin -> assignment(peer, pin).group(), leases, recent, scanBudget);
+        peer, store, pin -> assignment(peer, pin).group(), leases, recent, scanBudget, clock);
   }
 
   /// Returns the work item for a pin that was handed out to a peer.

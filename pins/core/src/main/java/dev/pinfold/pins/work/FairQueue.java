@@ -6,8 +6,12 @@ import dev.pinfold.model.Placement;
 import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.pins.PinBatches;
 import dev.pinfold.pins.PinStore;
+import dev.pinfold.pins.background.KeyRange;
+import dev.pinfold.pins.background.Listing;
+import dev.pinfold.pins.background.Walk;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumSet;
@@ -35,7 +39,6 @@ import org.jspecify.annotations.Nullable;
 public final class FairQueue {
 
   private static final Duration HEAD_INTERVAL = Duration.ofSeconds(1);
-  private static final int SCAN_PAGE = 500;
   private static final Set<PlacementStatus> SCANNED =
       EnumSet.of(PlacementStatus.QUEUED, PlacementStatus.PINNING, PlacementStatus.FAILED);
 
@@ -70,13 +73,13 @@ public final class FairQueue {
   private final RecentWork recent;
   private final ScanBudget budget;
   private final QueueWatch watch;
+  private final Walk<Pin> scan;
   private final Set<WorkGroup> blocked = ConcurrentHashMap.newKeySet();
   private volatile int perGroup;
   private volatile boolean headChanged = true;
   private Instant lastTick = Instant.EPOCH;
   private Instant unpinsRead = Instant.EPOCH;
   private Duration unpinDelay = Duration.ZERO;
-  private @Nullable String scanToken;
   private boolean changedSinceScan;
   private boolean headTruncated;
 
@@ -93,7 +96,8 @@ public final class FairQueue {
       Function<Pin, WorkGroup> mostUrgent,
       Leases leases,
       RecentWork recent,
-      ScanBudget budget) {
+      ScanBudget budget,
+      InstantSource clock) {
     this.peer = peer;
     this.store = store;
     this.mostUrgent = mostUrgent;
@@ -101,6 +105,9 @@ public final class FairQueue {
     this.recent = recent;
     this.budget = budget;
     this.watch = new QueueWatch(store, peer);
+    this.scan =
+        new Walk<>(store, Listing.unsettled(store, KeyRange.ALL, peer, SCANNED), Walk.PAGE, clock);
+    scan.end();
   }
 
   /// Makes the next selection read the head of the store's queue.
@@ -143,7 +150,7 @@ public final class FairQueue {
       headTruncated = takeHead(poll, selected);
       watch.recordRead(poll.now());
     }
-    if (tick && headTruncated && !blocked.isEmpty() && (changedSinceScan || scanToken != null)) {
+    if (tick && headTruncated && !blocked.isEmpty() && (changedSinceScan || !scan.hasEnded())) {
       scan(poll.now());
     }
     takeRecent(poll, selected, true);
@@ -253,15 +260,13 @@ public final class FairQueue {
     if (!budget.isAvailable()) {
       return;
     }
-    changedSinceScan &= scanToken != null;
+    if (scan.hasEnded()) {
+      changedSinceScan = false;
+      scan.restart();
+    }
     long start = System.nanoTime();
     do {
-      // Cleared first, so that a token which the store rejects is not used again.
-      String token = scanToken;
-      scanToken = null;
-      PinStore.PinPage page = store.unsettled(peer, SCANNED, SCAN_PAGE, token);
-      scanToken = page.next();
-      for (Pin pin : page.pins()) {
+      for (Pin pin : scan.next()) {
         Placement placement = Objects.requireNonNull(pin.placements().get(peer));
         Instant due = placement.due();
         if (due == null || leases.has(peer, pin.cid())) {
@@ -273,7 +278,7 @@ public final class FairQueue {
           nextDue = due;
         }
       }
-    } while (scanToken != null && System.nanoTime() - start < ScanBudget.BURST_NANOS);
+    } while (!scan.hasEnded() && System.nanoTime() - start < ScanBudget.BURST_NANOS);
     budget.spend(System.nanoTime() - start);
   }
 

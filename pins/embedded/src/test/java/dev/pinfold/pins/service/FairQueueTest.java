@@ -166,7 +166,8 @@ final class FairQueueTest {
             pin -> stage.work.assignment("a", pin).group(),
             leases,
             new RecentWork(),
-            new FairQueue.ScanBudget());
+            new FairQueue.ScanBudget(),
+            stage.clock);
     Instant due = stage.pin(retry).placements().get("a").due();
     // The scans that the first leases cause end before the retry is due.
     for (int i = 0; i < 10; i++) {
