@@ -7,7 +7,7 @@ target=$root/app/cli/target
 jar=$target/pinfold.jar
 
 # The modules of the product. A change to any other module does not trigger a rebuild.
-poms=("$root"/{base,engine/{documents,replication,shards,mongo},storage/{zfs,volumes,watch,backup},pins/{model,core,embedded,cql},content/*,feeds/{core,search,analytics,databases,caches},app/*}/pom.xml)
+poms=("$root"/{base,engine/{documents,replication,shards,mongo},storage/{zfs,volumes,watch,backup},pins/{model,core,embedded,cql,backup},content/*,feeds/{core,search,analytics,databases,caches},app/*}/pom.xml)
 
 optional_drivers=(bigquery snowflake)
 with_driver() { [[ " ${poms[*]} " = *"/feeds/$1/pom.xml "* ]] || poms+=("$root/feeds/$1/pom.xml"); }
