@@ -73,7 +73,7 @@ enum Mutant {
   VERSION_NOT_RETAINED(Patch.returning("pins.names.NameRecords", "needsRetention", false)),
 
   /// A repeated batch of egress is billed again.
-  REPEATED_EGRESS(Patch.assuming("pins.egress.BatchMark", "addOnce", "last", 0L)),
+  REPEATED_EGRESS(Patch.assuming("pins.egress.BatchMark", "isIn", "last", 0L)),
 
   /// The last reported size becomes the bill.
   LAST_SIZE_WINS(Patch.assuming("pins.rules.SizeRules", "measured", "size", 0L)),
