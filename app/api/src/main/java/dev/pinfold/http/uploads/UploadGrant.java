@@ -1,9 +1,9 @@
 package dev.pinfold.http.uploads;
 
-import com.fasterxml.jackson.annotation.JsonProperty;
 import dev.pinfold.base.access.TokenLimits;
 import dev.pinfold.http.auth.Principal;
 import dev.pinfold.http.auth.Right;
+import dev.pinfold.pins.records.Required;
 import dev.pinfold.pins.service.Owner;
 import dev.pinfold.pins.service.Owners;
 import java.util.Objects;
@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 record UploadGrant(
     int owner,
     String caller,
-    @JsonProperty(required = true) boolean confined,
-    @JsonProperty(required = true) String token,
+    @Required boolean confined,
+    @Required String token,
     String query,
     TokenLimits limits) {
 

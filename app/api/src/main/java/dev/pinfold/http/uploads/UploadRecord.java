@@ -2,13 +2,13 @@ package dev.pinfold.http.uploads;
 
 import static java.util.Objects.requireNonNull;
 
-import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import dev.pinfold.http.cluster.UploadHandler.Root;
 import dev.pinfold.http.error.Failure;
 import dev.pinfold.http.json.JsonWriter;
 import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.records.RecordKind;
 import dev.pinfold.pins.records.RecordTable;
+import dev.pinfold.pins.records.Unwrapped;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashMap;
@@ -60,7 +60,7 @@ record UploadRecord(
 
   /// The stored form. `since`, `roots` and `error` are the components of the state.
   private record Stored(
-      @JsonUnwrapped UploadGrant grant,
+      @Unwrapped UploadGrant grant,
       String secret,
       long length,
       String metadata,

@@ -1,9 +1,9 @@
 package dev.pinfold.http.uploads;
 
-import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.records.RecordKind;
 import dev.pinfold.pins.records.RecordTable;
+import dev.pinfold.pins.records.Unwrapped;
 import dev.pinfold.pins.service.Services;
 import java.time.Instant;
 import java.util.HashMap;
@@ -24,7 +24,7 @@ final class UploadUrls {
 
   record Url(String id, UploadGrant grant, long bytesMax, Instant expires) {}
 
-  private record Stored(@JsonUnwrapped UploadGrant grant, long bytesMax, Instant expires) {}
+  private record Stored(@Unwrapped UploadGrant grant, long bytesMax, Instant expires) {}
 
   private static final RecordTable<Stored> URLS =
       RecordTable.of(RecordKind.UPLOAD_URLS, Stored.class);

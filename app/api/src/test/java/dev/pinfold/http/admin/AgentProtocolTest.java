@@ -248,8 +248,10 @@ class AgentProtocolTest {
     long second = stale.path("epoch").asLong();
     pin(CID, "{\"mode\":\"direct\"}");
     JsonNode again = acknowledge(CID, second, "unpinned", "");
-    assertEquals("pin", again.path("now").asText());
-    assertEquals("direct", again.path("mode").asText());
+    assertEquals("none", again.path("now").asText());
+    JsonNode item = work().getFirst();
+    assertTrue(item.path("epoch").asLong() > second);
+    assertEquals("direct", item.path("mode").asText());
     JsonNode none = acknowledge(TestServer.cid("unknown"), 1, "pinned", "");
     assertEquals("none", none.path("now").asText());
     assertEquals(0, none.path("epoch").asLong());

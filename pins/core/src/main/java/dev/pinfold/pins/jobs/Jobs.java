@@ -33,6 +33,8 @@ import org.jspecify.annotations.Nullable;
 /// Thread-safe.
 public final class Jobs implements AutoCloseable {
 
+  private static final System.Logger LOG = System.getLogger(Jobs.class.getName());
+
   private static final int COUNT_MAX = 100_000;
 
   /// Running jobs of one owner, and of all operators.
@@ -72,7 +74,7 @@ public final class Jobs implements AutoCloseable {
     this.services = services;
     this.registry = services.registry();
     this.clock = services.clock();
-    this.lease = Lease.of(registry, "jobs", clock, LEASE).preempt();
+    this.lease = Lease.of(registry, "jobs", clock, LEASE);
   }
 
   /// Counts what a job would touch; of [Order.Failing] the placements, of which a pin may have
@@ -256,5 +258,10 @@ public final class Jobs implements AutoCloseable {
   @Override
   public void close() {
     task.finish();
+    try {
+      lease.release();
+    } catch (ProblemException e) {
+      LOG.log(System.Logger.Level.INFO, "cannot release the lease of the jobs; it will expire", e);
+    }
   }
 }

@@ -34,7 +34,7 @@ public record PendingUploads(PinStore store, Registry registry) {
 
   /// Returns whether the daemon with this ID may have the temporary pin of an upload.
   public boolean existOn(String daemonId) {
-    return !TABLE.list(registry, ROOT_KEY + daemonId + " ", "", 1).isEmpty();
+    return TABLE.hasAny(registry, ROOT_KEY + daemonId + " ");
   }
 
   /// Returns the first page of uploads that lack their minimum of safe replicas, or null if there

@@ -155,6 +155,11 @@ public final class RecordTable<T> {
     return decodeAll(registry.list(kind.storedName(), prefix, after, max));
   }
 
+  /// Returns whether any id starts with `prefix`, without decoding a record.
+  public boolean hasAny(Registry registry, String prefix) {
+    return !registry.list(kind.storedName(), prefix, "", 1).isEmpty();
+  }
+
   /// Visits every record, in the order of the ids.
   public void forEach(Registry registry, BiConsumer<String, T> action) {
     registry.forEach(kind.storedName(), (id, json) -> action.accept(id, decode(json)));

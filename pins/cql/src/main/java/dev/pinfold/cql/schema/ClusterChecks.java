@@ -15,6 +15,7 @@ import dev.pinfold.cql.session.CqlConfig;
 import dev.pinfold.cql.session.CqlSessions;
 import dev.pinfold.cql.session.DriverCql;
 import dev.pinfold.cql.session.SerialConsistency;
+import dev.pinfold.cql.session.UpgradeMark;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.Comparator;

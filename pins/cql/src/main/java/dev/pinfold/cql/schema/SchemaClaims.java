@@ -7,6 +7,7 @@ import dev.pinfold.base.Problem.Kind;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.cql.session.Cql;
 import dev.pinfold.cql.session.Decision;
+import dev.pinfold.cql.session.UpgradeMark;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -21,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// Used by one thread.
 final class SchemaClaims {
 
-  static final String TABLE = "schema_version";
+  static final String TABLE = UpgradeMark.TABLE;
 
   static final String CREATE_TABLE =
       "CREATE TABLE IF NOT EXISTS "

@@ -4,6 +4,7 @@ import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.cql.session.CqlConfig;
+import dev.pinfold.cql.session.UpgradeMark;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

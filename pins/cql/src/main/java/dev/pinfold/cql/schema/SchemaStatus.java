@@ -7,6 +7,7 @@ import com.datastax.oss.driver.api.core.metadata.Node;
 import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.cql.session.CqlSessions;
+import dev.pinfold.cql.session.UpgradeMark;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

@@ -12,6 +12,7 @@ import dev.pinfold.cql.session.Consistency;
 import dev.pinfold.cql.session.Contact;
 import dev.pinfold.cql.session.CqlConfig;
 import dev.pinfold.cql.session.SerialConsistency;
+import dev.pinfold.cql.session.UpgradeMark;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

@@ -14,6 +14,7 @@ import dev.pinfold.cql.session.CqlConfig;
 import dev.pinfold.cql.session.CqlSessions;
 import dev.pinfold.cql.session.DriverCql;
 import dev.pinfold.cql.session.Observer;
+import dev.pinfold.cql.session.UpgradeMark;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,6 +1,5 @@
-package dev.pinfold.cql.schema;
+package dev.pinfold.cql.session;
 
-import dev.pinfold.cql.session.Cql;
 import java.time.Instant;
 import java.util.UUID;
 
@@ -9,11 +8,14 @@ import java.util.UUID;
 public final class UpgradeMark {
 
   /// The newest schema version that this program opens.
-  static final int VERSION = 3;
+  public static final int VERSION = 3;
+
+  /// The table of the schema versions.
+  public static final String TABLE = "schema_version";
 
   private static final String INSERT =
       "INSERT INTO "
-          + SchemaClaims.TABLE
+          + TABLE
           + " (id, version, holder, lease, done) VALUES (0, ?, ?, ?, ?) IF NOT EXISTS";
 
   private UpgradeMark() {}
