@@ -15,6 +15,11 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.Serial;
 import java.io.Serializable;
+import java.net.Inet6Address;
+import java.net.InetAddress;
+import java.nio.ByteBuffer;
+import java.nio.CharBuffer;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /// Checks that the model does no I/O, starts no threads, and reads neither clock nor environment.
@@ -48,6 +53,10 @@ class PurityTest {
               belongToAnyOf(
                   ByteArrayInputStream.class,
                   ByteArrayOutputStream.class,
+                  ByteBuffer.class,
+                  CharBuffer.class,
+                  Inet6Address.class,
+                  InetAddress.class,
                   Serial.class,
                   Serializable.class));
 
@@ -111,6 +120,8 @@ class PurityTest {
     JavaClass owner = call.getTargetOwner();
     String name = call.getName();
     return (owner.isEquivalentTo(System.class) && !name.equals("arraycopy"))
+        || (owner.isAssignableTo(InetAddress.class)
+            && !Set.of("ofLiteral", "getAddress", "getHostAddress").contains(name))
         || (owner.isEquivalentTo(Math.class) && name.equals("random"))
         || (owner.isEquivalentTo(java.util.UUID.class) && name.equals("randomUUID"))
         || (owner.getPackageName().startsWith("java.time") && name.equals("now"))

@@ -62,9 +62,13 @@ public record IndexRule(boolean unique, @Nullable Duration lifetime) {
   ///
   /// @param key the document's key
   public List<byte[]> entriesOf(IndexDefinition index, byte[] key, byte[] packed, NodeNames names) {
-    if (index.hasDocumentIds()) {
-      return List.of(OrderedKey.ofString(Keys.id(key)));
-    }
+    return index.hasDocumentIds()
+        ? List.of(OrderedKey.ofString(Keys.id(key)))
+        : entriesOf(index, packed, names);
+  }
+
+  /// Returns the entries of a document in an index of its fields.
+  public List<byte[]> entriesOf(IndexDefinition index, byte[] packed, NodeNames names) {
     if (lifetime == null) {
       return index.entriesOf(packed, names);
     }

@@ -1,6 +1,5 @@
 package dev.pinfold.cql.schema;
 
-import dev.pinfold.cql.session.UpgradeMark;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;

@@ -3,7 +3,6 @@ package dev.pinfold.pins.documents;
 import dev.pinfold.documents.DatabaseTransaction;
 import dev.pinfold.documents.value.ValueReader;
 import dev.pinfold.documents.value.ValueWriter;
-import dev.pinfold.pins.EventDetails;
 import dev.pinfold.pins.PinEvent;
 import java.time.Duration;
 import java.time.Instant;
