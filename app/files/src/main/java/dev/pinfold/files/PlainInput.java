@@ -31,8 +31,7 @@ import org.tukaani.xz.XZInputStream;
 
 /// Reads a file as UTF-8 without a byte order mark. Decompresses gzip, zstd, xz and zip, and
 /// decodes with [TextFile]. Other compression formats are rejected with a hint that names the
-/// command to
-/// decompress them.
+/// command to decompress them.
 ///
 /// The format is detected on the first read, so errors in the header surface there. Detection reads
 /// as few bytes as possible, because the input may be interactive.

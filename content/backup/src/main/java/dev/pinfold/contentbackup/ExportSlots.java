@@ -51,8 +51,7 @@ final class ExportSlots {
   }
 
   /// The stored form of a [Slot]. `export` is empty if the peer is idle, and `error` is null
-  /// without
-  /// a result.
+  /// without a result.
   @JsonInclude(JsonInclude.Include.NON_EMPTY)
   private record Stored(
       String export,

@@ -46,8 +46,7 @@ public interface PinStore extends AutoCloseable {
 
   /// Returns whether the store is marked as upgraded. No server of release 1.0.0 or earlier uses
   /// such a store or can start on it, so data that they cannot read may be written. It is false
-  /// only
-  /// during a rolling upgrade. Cheap enough to call for each write.
+  /// only during a rolling upgrade. Cheap enough to call for each write.
   default boolean isUpgraded() {
     return true;
   }

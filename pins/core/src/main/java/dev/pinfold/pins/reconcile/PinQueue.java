@@ -24,8 +24,7 @@ import org.jspecify.annotations.Nullable;
 /// sweeps have selected it, and one backoff.
 ///
 /// The queue is only in memory. A [Sweep] limits its entries, and repeats its pass for the pins
-/// that
-/// did not fit or were lost in a failover.
+/// that did not fit or were lost in a failover.
 ///
 /// Only [#moveFailed] is thread-safe.
 final class PinQueue {

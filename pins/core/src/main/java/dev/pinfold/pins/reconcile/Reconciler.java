@@ -26,8 +26,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Runs the sweeps, the queue of pins that they fill, and the rebalance. A sweep whose remaining
-/// pins
-/// cannot proceed is parked until the fleet changes.
+/// pins cannot proceed is parked until the fleet changes.
 ///
 /// Thread-safe. It starts no thread, and makes progress only in [#step].
 public final class Reconciler {

@@ -38,9 +38,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Release a89aa045 has renamed each pin five times. Four and eleven days later, this build must
-/// still
-/// export, replicate, back up and restore it. The node's tombstone limit is lowered, so that a few
-/// pins exceed it.
+/// still export, replicate, back up and restore it. The node's tombstone limit is lowered, so that
+/// a few pins exceed it.
 @Tag("backups")
 class AgedKeyspaceBackupTest {
   private static final int FILES = 30;

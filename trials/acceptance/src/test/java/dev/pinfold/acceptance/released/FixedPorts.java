@@ -7,8 +7,7 @@ import java.net.InetAddress;
 import java.util.Optional;
 
 /// The ports of frozen members and shard nodes, which store their addresses. They are below those
-/// of
-/// [dev.pinfold.systems.Ports].
+/// of [dev.pinfold.systems.Ports].
 final class FixedPorts {
 
   /// The first of 100 ports.
