@@ -247,18 +247,25 @@ public final class Departures {
         walks.computeIfAbsent(
             departure,
             _ -> new Walk<>(store, Listing.requests(store, KeyRange.ALL, query), PAGE, clock));
-    if (!walk.isDone()) {
-      if (departure.to() != null) {
-        // The receiver may have become public since the hand-over began.
-        checkRestriction(owner, owners.require(departure.to()));
+    if (walk.isDone() || walk.position().isEmpty()) {
+      // Another server may have created requests since the first page.
+      if (store.requests(query, 1, null).requests().isEmpty()) {
+        return finish(departure, owner);
       }
-      return walk.step(page -> process(departure, owner, page)) || walk.isDone();
+      if (walk.isDone()) {
+        walk.restart();
+      }
     }
-    if (!store.requests(query, 1, null).requests().isEmpty()) {
-      // Another server has created them since the first page.
-      walk.restart();
-      return true;
+    if (departure.to() != null) {
+      // The receiver may have become public since the hand-over began.
+      checkRestriction(owner, owners.require(departure.to()));
     }
+    return walk.step(page -> process(departure, owner, page)) || walk.isDone();
+  }
+
+  /// Deletes an owner without requests once the grace period is over, and returns false.
+  private boolean finish(Departure departure, Owner owner) {
+    String name = departure.owner();
     // The removal may have begun while the clock was ahead.
     if (Duration.between(departure.begun(), clock.instant()).abs().compareTo(GRACE) < 0) {
       return false;
