@@ -33,7 +33,7 @@ public final class FleetSpace {
   ///
   /// @param available selects the peers whose agent and daemon are up
   /// @param markFull records that a peer's daemon has failed to write
-  /// @param awaitRoom has the reconciler visit all pins once a peer has room for some bytes
+  /// @param awaitRoom has the reconciler visit all pins once a peer has enough free bytes
   /// @param olderWrite the last heartbeat that a version without [PeerBytes] has stored
   public record Fleet(
       Supplier<List<String>> peers,

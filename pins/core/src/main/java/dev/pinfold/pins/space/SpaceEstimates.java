@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Further content never makes a pin fit, because it uses at least as much space as it shares. A
 /// pin that does not fit is therefore dropped, unless it fits without the peer's pending pins. It
-/// is visited again when the peer has room for its absent bytes.
+/// is visited again when the peer has enough free disk space for its absent bytes.
 ///
 /// Thread-safe.
 public final class SpaceEstimates {
