@@ -4,6 +4,7 @@ import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.PeriodicTask;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.base.Seldom;
 import dev.pinfold.content.http.Deadline;
 import dev.pinfold.content.kubo.ProbeBlock;
 import dev.pinfold.model.Cid;
@@ -37,6 +38,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Thread-safe.
 public final class Holders implements AutoCloseable {
+  private static final System.Logger LOG = System.getLogger(Holders.class.getName());
   private static final Duration REFRESH = Duration.ofMillis(500);
 
   /// The most holders that are returned for one request.
@@ -64,6 +66,7 @@ public final class Holders implements AutoCloseable {
   private final PeerGateways gateways;
   private final AddressRule rule;
   private final BlockSearch search = new BlockSearch();
+  private final Seldom damageLog = new Seldom();
   private final PeriodicTask task = new PeriodicTask("gateway-holders", this::step, REFRESH);
   private volatile Map<String, Host> hosts = Map.of();
 
@@ -109,6 +112,19 @@ public final class Holders implements AutoCloseable {
     } catch (InterruptedException e) {
       throw interrupted(e);
     }
+  }
+
+  /// Reports that a holder has returned a block that fails its hash, or cannot read a block of a
+  /// confirmed replica. It never blocks or throws.
+  ///
+  /// @param pins the pins of the requested root; may be empty
+  public void reportDamage(Holder holder, List<Pin> pins, Cid block) {
+    damageLog.say(
+        holder.peer(),
+        more ->
+            LOG.log(
+                System.Logger.Level.WARNING,
+                "peer " + holder.peer() + " cannot return block " + block + " intact" + more));
   }
 
   /// Returns the state of every peer's gateway, sorted by peer id.
