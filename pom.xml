@@ -112,6 +112,8 @@
     <icu4j.version>57.1</icu4j.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <commons-codec.version>1.21.0</commons-codec.version>
+    <commons-compress.version>1.28.0</commons-compress.version>
+    <tika.version>3.3.3</tika.version>
     <commons-io.version>2.22.0</commons-io.version>
     <java-jwt.version>4.5.2</java-jwt.version>
     <standardwebhooks.version>1.3.0</standardwebhooks.version>
@@ -527,6 +529,11 @@
         <groupId>com.google.code.findbugs</groupId>
         <artifactId>jsr305</artifactId>
         <version>3.0.2</version>
+      </dependency>
+      <dependency>
+        <groupId>commons-codec</groupId>
+        <artifactId>commons-codec</artifactId>
+        <version>${commons-codec.version}</version>
       </dependency>
       <dependency>
         <groupId>commons-io</groupId>

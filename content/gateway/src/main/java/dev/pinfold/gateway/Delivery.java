@@ -1,192 +1,162 @@
 package dev.pinfold.gateway;
 
+import dev.pinfold.gateway.Conditions.Selection;
+import dev.pinfold.gateway.dag.Resolution;
 import dev.pinfold.model.Cid;
 import dev.pinfold.pins.access.AccessDecision.Grant;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.nio.ByteBuffer;
-import java.util.Objects;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
-import org.eclipse.jetty.http.HttpFields;
-import org.eclipse.jetty.http.HttpHeader;
 import org.jspecify.annotations.Nullable;
 
-/// Sends the content of one admitted request, from the cache or from its holders.
+/// Sends the response to one admitted request, and meters it.
 final class Delivery implements Reply.Progress {
 
-  /// How often a long response checks the denylist again.
-  private static final long RECHECK_NANOS = TimeUnit.SECONDS.toNanos(1);
+  /// The longest generated body that is measured first, for a reader with HTTP/1.0.
+  private static final long MEASURED_BYTES_MAX = 256 << 20;
 
   private final Gateway gateway;
   private final ReaderRequest request;
   private final Grant grant;
   private final Reply reply;
-  private final Reservation memory;
-  private final RootSources sources;
-  private final HolderRequest asked;
+  private final ServedBlocks blocks;
+  private final ReaderScope scope;
+  private final Representations representations;
 
-  private @Nullable Resolved sending;
-  private long checkedNanos = System.nanoTime();
   private long waitNanos;
   private boolean counted;
 
-  Delivery(Gateway gateway, ReaderRequest request, Grant grant, Reply reply, Reservation memory) {
+  Delivery(Gateway gateway, ReaderRequest request, Grant grant, Reply reply, ServedBlocks blocks) {
     this.gateway = gateway;
     this.request = request;
     this.grant = grant;
     // A response that fits into one write is paced too.
     this.waitNanos = gateway.meter.pause(grant);
     this.reply = reply;
-    this.memory = memory;
-    this.sources = new RootSources(gateway, request, grant);
-    boolean website =
-        request.style() != ReaderRequest.Style.PATH
-            && gateway.redirects.areConfined(request.target(), this::retrieval);
-    this.asked =
-        request.forHolder(website ? Objects.requireNonNullElse(request.target().label(), "") : "");
-  }
-
-  private Retrieval retrieval(HolderRequest wanted) {
-    return new Retrieval(gateway.connections, sources, wanted);
+    this.blocks = blocks;
+    this.scope = new ReaderScope(gateway, request, grant);
+    this.representations = new Representations(request, blocks, scope, gateway.types);
   }
 
   void run() throws IOException {
-    ResponseCache.Entry cached = grant.pins().isEmpty() ? null : gateway.cache.get(asked);
-    if (cached != null) {
-      send(cached);
+    Target target = request.target();
+    Resolution found = Resolution.of(blocks, target.root(), target.names());
+    if (found != null) {
+      send(representations.of(found, false));
       return;
     }
-    try (Retrieval retrieval = retrieval(asked)) {
-      Resolved response = resolve(retrieval.open());
-      ResponseHead head = response.head();
-      if (request.isHead()) {
-        // Reading to the end makes the connection reusable.
-        send(new ResponseCache.Entry(response, retrieval.readUpTo(0)));
-      } else if (isFiltered(head)) {
-        sendFiltered(response, retrieval);
-      } else if (gateway.cache.accepts(asked, head) && sources.hasReplica()) {
-        cached = new ResponseCache.Entry(response, retrieval.readUpTo((int) head.length()));
-        gateway.cache.put(asked, cached);
-        send(cached);
-      } else if (begin(response)) {
-        retrieval.transferTo(reply);
-        reply.end();
+    RedirectRules.Match rule = matchingRule();
+    if (rule == null) {
+      throw notFound(404);
+    }
+    if (rule.status() / 100 == 3) {
+      throw Rejection.redirect(rule.status(), location(rule.target()));
+    }
+    Resolution rewritten = resolve(rule.target());
+    if (rewritten == null) {
+      throw notFound(rule.status() == 200 ? 404 : rule.status());
+    }
+    Representation content = representations.of(rewritten, true);
+    if (rule.status() == 200) {
+      send(content);
+    } else {
+      // An owner's own error page is content too, and can have any size.
+      send(content, new Selection(rule.status(), 0, content.length()));
+    }
+  }
+
+  private Rejection notFound(int status) {
+    return new Rejection(status, "the path does not exist below " + request.target().root());
+  }
+
+  /// Rules need an origin of their own. A denied file has no effect.
+  private RedirectRules.@Nullable Match matchingRule() throws IOException {
+    Cid root = request.target().root();
+    if (request.style() == ReaderRequest.Style.PATH || !request.format().format().isWeb()) {
+      return null;
+    }
+    Resolution file;
+    try {
+      file = Resolution.of(blocks, root, List.of(RedirectRules.FILE));
+    } catch (Rejection e) {
+      if (e.status != 410) {
+        throw e;
       }
+      return null;
     }
+    return file == null
+        ? null
+        : RedirectRules.read(blocks, file.cid()).match(request.target().names());
   }
 
-  /// Kubo does not name the `index.html` that it returns for a directory, so this looks it up.
-  private Resolved resolve(ResponseHead head) {
-    Target target = request.target();
-    // Without a slash, Kubo redirects every client but `go get`.
-    boolean slash = Target.decode(target.path()).endsWith("/");
-    if (head.status() < 300
-        && (slash || Target.parameter(asked.query(), "go-get") != null)
-        && !head.isListing()
-        && !asked.isRaw()
-        && !head.get(HttpHeader.ETAG).startsWith("W/")) {
-      Target index =
-          Target.of(target.name(), target.path() + (slash ? "index.html" : "/index.html"));
-      memory.add(ConnectionPool.BUFFER_BYTES);
-      try (Retrieval retrieval = retrieval(HolderRequest.block(true, index))) {
-        ResponseHead found = retrieval.open();
-        retrieval.readUpTo(0);
-        if (found.status() == 200) {
-          return Resolved.of(head, index, found.roots());
-        }
-      }
-    }
-    return Resolved.of(head, target, head.roots());
+  /// Keeps the reader's query. The signature goes only to the reader's own host.
+  private String location(String target) {
+    boolean local = target.startsWith("/") && !target.startsWith("//");
+    return local
+        ? scope.signed(target, request.query())
+        : ReaderScope.withQuery(target, request.query());
   }
 
-  private boolean isFiltered(ResponseHead head) {
-    return head.isGenerated(CarCheck.TYPE)
-        || head.isGenerated(GeneratedBodies.TAR)
-        || (head.isListing() && !asked.label().isEmpty());
+  /// Resolves the target of a rewrite, unless it is outside the root or the reader's link.
+  private @Nullable Resolution resolve(String url) {
+    Target target = request.target().sibling(url.split("[?#]", 2)[0]);
+    return target == null || !scope.permits(target.segments())
+        ? null
+        : Resolution.of(blocks, target.root(), target.names());
   }
 
-  private void send(ResponseCache.Entry entry) throws IOException {
-    // A slow reader keeps the body in memory after its eviction.
-    if (entry.body().length > ConnectionPool.BUFFER_BYTES) {
-      memory.add(entry.body().length);
-    }
-    if (begin(entry.response())) {
-      reply.write(ByteBuffer.wrap(entry.body()));
-      reply.end();
-    }
+  private void send(Representation content) throws IOException {
+    send(
+        content,
+        Conditions.evaluate(
+            request.http().getHeaders(), content.etag(), content.modified(), content.length()));
   }
 
-  private void sendFiltered(Resolved response, Retrieval retrieval) throws IOException {
-    memory.add(2L * ConnectionPool.BUFFER_BYTES);
-    if (begin(response)) {
-      OutputStream out = reply.stream();
-      if (response.head().isGenerated(CarCheck.TYPE)) {
-        new CarCheck(retrieval, asked.query(), cid -> checkBlock(cid, response), memory)
-            .copyTo(out);
-      } else if (response.head().isGenerated(GeneratedBodies.TAR)) {
-        GeneratedBodies.copyTar(retrieval, out);
-      } else {
-        GeneratedBodies.copyListing(retrieval, out, request.authority());
-      }
-      out.flush();
-      reply.end();
+  private void send(Representation content, Selection part) throws IOException {
+    boolean unmodified = part.status() == 304;
+    long length = part.to() < 0 ? -1 : part.to() - part.from();
+    if (length < 0 && !unmodified && request.isHttp10()) {
+      length = measure(content.body());
     }
+    String type = unmodified ? null : content.type().get();
+    ResponseHeaders.add(reply.begin(part.status(), length, this), scope, content, part, type);
+    reply.body(
+        out -> {
+          if (!unmodified) {
+            content.body().write(out, part.from(), part.to());
+          }
+        });
+    blocks.finish();
   }
 
-  /// Checks the response and sets its headers. Returns false if it has ended with 304.
-  private boolean begin(Resolved response) throws IOException {
-    checkTakedowns(response);
-    response.roots().forEach(this::checkAccess);
-    sending = response;
-    ResponseHead head = response.head();
-    boolean success = head.status() < 300;
-    boolean unmodified = success && request.isNotModified(head, response.roots());
-    // An owner's own error page is content too, and can have any size.
-    HttpFields.Mutable headers =
-        reply.begin(
-            unmodified ? 304 : head.status(),
-            unmodified || isFiltered(head) ? -1 : head.length(),
-            success || head.isCustomError() ? this : null);
-    ResponseHeaders.add(headers, request, asked, grant, response);
-    if (unmodified) {
-      headers.remove(HttpHeader.CONTENT_RANGE);
-      reply.end();
-    }
-    return !unmodified;
-  }
+  /// HTTP/1.0 has no chunks, so only a declared length shows that a body was cut short.
+  private static long measure(Representation.Body body) throws IOException {
+    long[] total = {0};
+    body.write(
+        new OutputStream() {
+          @Override
+          public void write(int value) {
+            total[0]++;
+          }
 
-  private void checkTakedowns(Resolved response) {
-    Target served = response.served();
-    if (response.roots().isEmpty() || response.head().isCustomError()) {
-      gateway.requireAllowed(served.root(), served.below(0));
-    }
-    for (int i = 0; i < response.roots().size(); i++) {
-      gateway.requireAllowed(response.roots().get(i), served.below(i));
-    }
-  }
-
-  private void checkBlock(Cid cid, Resolved response) {
-    if (!response.roots().contains(cid)) {
-      gateway.requireAllowed(cid, "");
-      checkAccess(cid);
-    }
-  }
-
-  private void checkAccess(Cid cid) {
-    if (!grant.wholeDag()
-        && !cid.multihash().equals(request.target().root().multihash())
-        && !gateway.access.permitsBelow(grant, cid)) {
-      throw new Rejection(403, "the path leads to restricted content");
-    }
+          @Override
+          public void write(byte[] bytes, int from, int count) {
+            total[0] += count;
+            if (total[0] > MEASURED_BYTES_MAX) {
+              throw new Rejection(505, "an archive of more than 256 MiB needs HTTP/1.1 or newer");
+            }
+          }
+        },
+        0,
+        -1);
+    return total[0];
   }
 
   @Override
   public void writing(int bytes) throws InterruptedException {
     TimeUnit.NANOSECONDS.sleep(waitNanos);
-    if (System.nanoTime() - checkedNanos > RECHECK_NANOS) {
-      checkedNanos = System.nanoTime();
-      checkTakedowns(Objects.requireNonNull(sending));
-    }
+    blocks.recheck();
     if (!counted) {
       counted = true;
       gateway.meter.served(grant);

@@ -4,12 +4,11 @@ import dev.pinfold.base.MemoryPool;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.base.Seldom;
 import dev.pinfold.base.access.TrustedProxies;
-import dev.pinfold.content.blocks.DagScope;
+import dev.pinfold.gateway.dag.DagException;
 import dev.pinfold.gateway.holders.Holder;
 import dev.pinfold.gateway.holders.Holders;
 import dev.pinfold.gateway.routing.Routing;
 import dev.pinfold.model.Cid;
-import dev.pinfold.model.Multihash;
 import dev.pinfold.pins.access.AccessDecision.Grant;
 import dev.pinfold.pins.access.AccessDecision.Refusal;
 import dev.pinfold.pins.access.EgressMeter;
@@ -68,8 +67,9 @@ public final class Gateway implements AutoCloseable {
 
   private static final System.Logger LOG = System.getLogger(Gateway.class.getName());
 
-  /// The transfer buffer, the thread's stack, the headers and a TLS record.
-  private static final int REQUEST_BYTES = ConnectionPool.BUFFER_BYTES + (32 << 10);
+  /// The write buffer, the thread's stack, the headers and a TLS record. The read buffer is not on
+  /// the heap.
+  private static final int REQUEST_BYTES = Reply.WRITE_BYTES + (32 << 10);
 
   /// The empty block, with which clients test a gateway.
   private static final Cid PROBE = Cid.parse("bafkqaaa");
@@ -78,12 +78,13 @@ public final class Gateway implements AutoCloseable {
   final GatewayAccess access;
   final EgressMeter meter;
   final ConnectionPool connections;
-  final ResponseCache cache;
-  final RedirectRules redirects = new RedirectRules();
+  final BlockCache cache;
+  final ContentTypes types;
 
   private final Takedowns takedowns;
   private final Supplier<@Nullable Fleet> fleet;
   private final MemoryPool budget;
+  private final LongAdder cacheHits = new LongAdder();
   private final LongAdder aborted = new LongAdder();
   private final Seldom seldom = new Seldom();
 
@@ -102,7 +103,8 @@ public final class Gateway implements AutoCloseable {
     this.meter = meter;
     this.fleet = fleet;
     this.budget = new MemoryPool(settings.memoryBytes());
-    this.cache = new ResponseCache(settings.cacheBytes());
+    this.cache = new BlockCache(settings.cacheBytes());
+    this.types = new ContentTypes(settings.cacheBytes() > 0);
     this.connections = new ConnectionPool(settings.holderTimeout(), settings.connectionsMax());
   }
 
@@ -138,7 +140,11 @@ public final class Gateway implements AutoCloseable {
     switch (http.getMethod()) {
       case "GET", "HEAD" -> {
         ReaderRequest request = ReaderRequest.parse(http, settings.domains(), access);
-        new Delivery(this, request, admit(request), reply, memory).run();
+        Grant grant = admit(request);
+        try (ServedBlocks blocks = new ServedBlocks(this, request, grant, memory)) {
+          new Delivery(this, request, grant, reply, blocks).run();
+          cacheHits.add(blocks.isCacheHit() ? 1 : 0);
+        }
       }
       case "OPTIONS" -> reply.replace(200, Map.of(), new byte[0]);
       default ->
@@ -155,35 +161,19 @@ public final class Gateway implements AutoCloseable {
     if (target.root().equals(PROBE)) {
       return new Grant(List.of(), 0, false, false, 0);
     }
-    requireAllowed(target.root(), target.below(0));
+    List<String> path = target.segments();
+    requireAllowed(target.root(), String.join("/", path));
     Grant grant =
-        switch (request.decide(access, settings.proxies())) {
+        switch (request.decide(access, settings.proxies(), path)) {
           case Grant granted -> granted;
           case Refusal refusal -> throw rejection(refusal);
         };
     boolean anyBlock = settings.open() && request.host().owner() == 0;
-    if (!grant.wholeDag()
-        && (!anyBlock || hasInlineLinks(target.root()))
-        && !request.forHolder("").readsRootOnly()) {
+    if (!grant.wholeDag() && !anyBlock && !request.readsRootOnly()) {
       throw new Rejection(
           404, "the CID is not pinned recursively, so only its block is served (?format=raw)");
     }
     return grant;
-  }
-
-  /// Anybody can compose an identity CID that wraps denied or restricted content.
-  private static boolean hasInlineLinks(Cid cid) {
-    if (cid.multihash().code() != Multihash.IDENTITY || cid.codec() == Cid.RAW) {
-      return false;
-    }
-    try {
-      return cid.codec() != Cid.DAG_PB
-          || !new DagScope(null, null)
-              .children(new DagScope.Link(cid, 0), cid.multihash().digest())
-              .isEmpty();
-    } catch (IOException e) {
-      throw new Rejection(400, "invalid identity CID: " + e.getMessage());
-    }
   }
 
   private static Rejection rejection(Refusal refusal) {
@@ -245,6 +235,10 @@ public final class Gateway implements AutoCloseable {
     if (failure instanceof Rejection rejection) {
       return rejection;
     }
+    if (failure instanceof DagException unreadable) {
+      return new Rejection(
+          unreadable.unsupported ? 501 : 422, String.valueOf(failure.getMessage()));
+    }
     String code = failure instanceof ProblemException known ? known.problem().code() : "";
     seldom.say(
         code,
@@ -269,7 +263,8 @@ public final class Gateway implements AutoCloseable {
   }
 
   public Statistics statistics() {
-    return new Statistics(cache.hits(), connections.failures(), aborted.sum(), budget.reserved());
+    return new Statistics(
+        cacheHits.sum(), connections.failures(), aborted.sum(), budget.reserved());
   }
 
   @Override

@@ -2,6 +2,7 @@ package dev.pinfold.gateway;
 
 import java.io.EOFException;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.StandardSocketOptions;
@@ -17,16 +18,17 @@ import java.util.Locale;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
-import org.eclipse.jetty.http.HttpFields;
 import org.eclipse.jetty.util.BufferUtil;
-import org.jspecify.annotations.Nullable;
 
-/// An HTTP/1.1 connection to a daemon's gateway. Unlike `HttpEndpoint`, it reads into the direct
-/// buffer that is then written to the reader, and starts no timer per read.
+/// An HTTP/1.1 connection to a daemon's gateway. Unlike `HttpEndpoint`, it starts no timer per
+/// read.
 /// Jetty's parser would take a fifth of the Java CPU time of a small request.
 ///
 /// One thread uses it at a time. Any thread may call [#closeIfStalled].
 final class HolderConnection implements AutoCloseable {
+
+  /// The status of a response, and the length of its body or -1.
+  record Head(int status, long length) {}
 
   private static final System.Logger LOG = System.getLogger(HolderConnection.class.getName());
   private static final int HEAD_BYTES_MAX = 32 << 10;
@@ -83,26 +85,21 @@ final class HolderConnection implements AutoCloseable {
   /// Sends a request and reads the head of its response.
   ///
   /// @param space the buffer to use until the response has been read
-  ResponseHead send(String request, ByteBuffer space) throws IOException {
+  Head send(String request, ByteBuffer space) throws IOException {
     buffer = space;
     persistent = false;
     beginWait();
-    byte[] bytes = request.getBytes(StandardCharsets.ISO_8859_1);
-    // Writing a heap buffer would allocate a temporary direct one.
-    ByteBuffer head =
-        bytes.length > buffer.capacity()
-            ? ByteBuffer.wrap(bytes)
-            : buffer.clear().put(bytes).flip();
+    ByteBuffer head = buffer.clear().put(request.getBytes(StandardCharsets.ISO_8859_1)).flip();
     while (head.hasRemaining()) {
       out.write(head);
     }
     fill();
-    ResponseHead response = readHead(request.startsWith("HEAD "));
+    Head response = readHead();
     waiting = false;
     return response;
   }
 
-  private ResponseHead readHead(boolean bodiless) throws IOException {
+  private Head readHead() throws IOException {
     headBytes = 0;
     String first = line();
     long status =
@@ -112,7 +109,6 @@ final class HolderConnection implements AutoCloseable {
     if (status < 200 || status > 599) {
       throw new IOException("the response has an unexpected status line");
     }
-    HttpFields.Mutable fields = HttpFields.build();
     long length = -1;
     boolean chunks = false;
     boolean closes = false;
@@ -127,10 +123,10 @@ final class HolderConnection implements AutoCloseable {
         case "content-length" -> length = number(value, 10);
         case "transfer-encoding" -> chunks = value.equalsIgnoreCase("chunked");
         case "connection" -> closes = value.equalsIgnoreCase("close");
-        default -> ResponseHead.addIfPassed(fields, name, value);
+        default -> {}
       }
     }
-    boolean empty = bodiless || status == 204 || status == 304;
+    boolean empty = status == 204 || status == 304;
     if (!empty && chunks == (length >= 0)) {
       throw new IOException("the response must have either a length or chunks");
     }
@@ -138,11 +134,36 @@ final class HolderConnection implements AutoCloseable {
     inChunk = false;
     left = empty || chunks ? 0 : length;
     persistent = !closes;
-    return new ResponseHead((int) status, fields, length);
+    return new Head((int) status, length);
   }
 
-  /// Returns the next part of the body, which is valid until the next call, or null at its end.
-  @Nullable ByteBuffer read() throws IOException {
+  /// Returns the rest of the body as a stream.
+  InputStream body() {
+    return new InputStream() {
+      @Override
+      public int read() throws IOException {
+        byte[] one = new byte[1];
+        return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
+      }
+
+      @Override
+      public int read(byte[] bytes, int from, int length) throws IOException {
+        return HolderConnection.this.read(bytes, from, length);
+      }
+    };
+  }
+
+  /// Reads a whole body. A chunked one is cut off after a limit.
+  byte[] readBody(int limit) throws IOException {
+    if (chunked) {
+      return body().readNBytes(limit);
+    }
+    byte[] bytes = new byte[Math.toIntExact(left)];
+    body().readNBytes(bytes, 0, bytes.length);
+    return bytes;
+  }
+
+  private int read(byte[] bytes, int from, int length) throws IOException {
     beginWait();
     if (left == 0 && chunked) {
       nextChunk();
@@ -151,10 +172,13 @@ final class HolderConnection implements AutoCloseable {
       fill();
     }
     waiting = false;
-    int count = (int) Math.min(left, buffer.remaining());
-    int start = buffer.position();
+    if (left == 0) {
+      return -1;
+    }
+    int count = (int) Math.min(left, Math.min(length, buffer.remaining()));
+    buffer.get(bytes, from, count);
     left -= count;
-    return count == 0 ? null : buffer.position(start + count).slice(start, count);
+    return count;
   }
 
   private void nextChunk() throws IOException {

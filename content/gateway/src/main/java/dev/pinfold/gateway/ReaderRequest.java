@@ -14,10 +14,10 @@ import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import org.eclipse.jetty.http.HttpDateTime;
 import org.eclipse.jetty.http.HttpField;
 import org.eclipse.jetty.http.HttpFields;
 import org.eclipse.jetty.http.HttpHeader;
+import org.eclipse.jetty.http.HttpVersion;
 import org.eclipse.jetty.server.Request;
 import org.jspecify.annotations.Nullable;
 
@@ -33,7 +33,8 @@ record ReaderRequest(
     Target target,
     String query,
     @Nullable String link,
-    String authority) {
+    String authority,
+    RequestedFormat format) {
 
   /// The part of the URL that selects the root.
   enum Style {
@@ -46,6 +47,7 @@ record ReaderRequest(
   private static final String IPFS = "/ipfs/";
   private static final String INFIX = ".ipfs.";
   private static final String BEARER = "Bearer ";
+  private static final Pattern VIA_HTTP_10 = Pattern.compile("(?:^|,) *(?:HTTP/)?1\\.0 ");
   private static final Pattern AUTHORITY = Pattern.compile("([a-z0-9.-]+)(:\\d{1,5})?");
 
   /// Resolves a request.
@@ -75,7 +77,7 @@ record ReaderRequest(
     }
     String uri = path.equals(IPFS) ? Target.parameter(rawQuery(http), "uri") : null;
     if (uri != null && uri.startsWith("ipfs://")) {
-      throw Rejection.redirect(IPFS + Target.escape(uri.substring("ipfs://".length())));
+      throw Rejection.redirect(301, IPFS + Target.escape(uri.substring("ipfs://".length())));
     }
     Target target = Target.ofPath(path);
     if (!domains.isEmpty()) {
@@ -96,7 +98,15 @@ record ReaderRequest(
               .filter(pair -> Target.parameter(pair, SignedLink.PARAMETER) == null)
               .collect(Collectors.joining("&"));
     }
-    return new ReaderRequest(http, host, style, target, query, link, authority);
+    return new ReaderRequest(
+        http,
+        host,
+        style,
+        target,
+        query,
+        link,
+        authority,
+        RequestedFormat.of(query, header(http, HttpHeader.ACCEPT)));
   }
 
   private static void redirectToSubdomain(
@@ -105,6 +115,7 @@ record ReaderRequest(
     if (parts.matches() && domains.contains(parts.group(1))) {
       String query = rawQuery(http);
       throw Rejection.redirect(
+          301,
           "%s://%s.ipfs.%s%s%s"
               .formatted(
                   scheme(http),
@@ -161,14 +172,31 @@ record ReaderRequest(
     return http.getMethod().equals("HEAD");
   }
 
-  /// Asks for the current access decision.
-  AccessDecision decide(GatewayAccess access, TrustedProxies proxies) {
+  /// Returns whether the reader, or a proxy's client, uses HTTP/1.0.
+  boolean isHttp10() {
+    return http.getConnectionMetaData().getHttpVersion() == HttpVersion.HTTP_1_0
+        || VIA_HTTP_10.matcher(header(HttpHeader.VIA)).find();
+  }
+
+  /// Returns whether the roots of different owners share the URL's origin.
+  boolean hasSharedOrigin() {
+    return style == Style.PATH && host.owner() == 0;
+  }
+
+  /// Returns whether the response needs no block other than the root.
+  boolean readsRootOnly() {
+    return target.names().isEmpty()
+        && (target.root().codec() == Cid.RAW || format.format() == RequestedFormat.Format.RAW);
+  }
+
+  /// Asks for the current access decision about a path below the root.
+  AccessDecision decide(GatewayAccess access, TrustedProxies proxies, List<String> path) {
     String authorization = header(HttpHeader.AUTHORIZATION);
     boolean bearer = authorization.regionMatches(true, 0, BEARER, 0, BEARER.length());
     return access.admit(
         host,
         target.root(),
-        target.segments(),
+        path,
         bearer ? authorization.substring(BEARER.length()).strip() : null,
         link,
         limits -> limits.allows(client(proxies)));
@@ -179,36 +207,5 @@ record ReaderRequest(
         Request.getRemoteAddr(http),
         http.getHeaders().stream().map(HttpField::getName),
         http.getHeaders().getValuesList(TrustedProxies.FORWARDED_FOR));
-  }
-
-  /// Returns the request for a daemon. It is never conditional, because Kubo's 304 omits the CIDs
-  /// that the denylist must see.
-  HolderRequest forHolder(String label) {
-    return new HolderRequest(
-        isHead(),
-        target,
-        label,
-        query,
-        header(HttpHeader.ACCEPT),
-        header(HttpHeader.RANGE),
-        header(HttpHeader.IF_RANGE));
-  }
-
-  /// Returns whether the reader already has a successful response.
-  ///
-  /// @param roots the CIDs along the path
-  boolean isNotModified(ResponseHead head, List<Cid> roots) {
-    String tags = header(HttpHeader.IF_NONE_MATCH);
-    if (tags.isEmpty()) {
-      // A new version of a site can have an older date.
-      String since = style == Style.SITE ? "" : header(HttpHeader.IF_MODIFIED_SINCE);
-      String modified = since.isEmpty() ? "" : head.get(HttpHeader.LAST_MODIFIED);
-      return !modified.isEmpty()
-          && HttpDateTime.parseToEpoch(modified) <= HttpDateTime.parseToEpoch(since);
-    }
-    String own = head.get(HttpHeader.ETAG).replace("W/", "");
-    return tags.equals("*")
-        || (!own.isEmpty() && tags.contains(own))
-        || (head.isListing() && !roots.isEmpty() && tags.contains("\"" + roots.getLast() + "\""));
   }
 }

@@ -21,8 +21,8 @@ final class Rejection extends RuntimeException {
     this.headers = headers;
   }
 
-  static Rejection redirect(String location) {
-    return new Rejection(301, "moved permanently", Map.of("Location", location));
+  static Rejection redirect(int status, String location) {
+    return new Rejection(status, "see " + location, Map.of("Location", location));
   }
 
   static Rejection unavailable(String message) {

@@ -1,6 +1,5 @@
 package dev.pinfold.gateway;
 
-import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
@@ -12,6 +11,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
 import org.eclipse.jetty.http.HttpFields;
 import org.eclipse.jetty.http.HttpHeader;
+import org.eclipse.jetty.http.HttpVersion;
 import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.util.BufferUtil;
 import org.eclipse.jetty.util.Callback;
@@ -19,6 +19,9 @@ import org.eclipse.jetty.util.thread.Invocable;
 import org.jspecify.annotations.Nullable;
 
 /// The response to one reader, with blocking writes that have a timeout and are metered.
+///
+/// Nothing is sent until the body is complete or fills one write, so an early failure can still be
+/// reported by a status. `HEAD` produces the body up to that point, and so has the status of `GET`.
 final class Reply {
 
   /// Observes the writes of a body.
@@ -28,12 +31,30 @@ final class Reply {
     void writing(int bytes) throws InterruptedException;
   }
 
+  /// Produces a body.
+  interface Producer {
+    void writeTo(OutputStream out) throws IOException;
+  }
+
+  /// Stops the producer of a response to `HEAD`.
+  private static final class HeadComplete extends RuntimeException {
+    private static final long serialVersionUID = 1;
+
+    HeadComplete() {
+      super(null, null, false, false);
+    }
+  }
+
+  static final int WRITE_BYTES = 64 << 10;
+
   /// Virtual threads are not preempted, so a fast transfer yields to the other APIs this often.
   private static final int WRITES_PER_YIELD = 64;
 
   private final Response response;
   private final Duration timeout;
+  private final boolean head;
   private @Nullable Progress progress;
+  private ByteBuffer pending = ByteBuffer.allocate(0);
   private long length = -1;
   private long sent;
   private int writes;
@@ -42,6 +63,7 @@ final class Reply {
   Reply(Response response, Duration timeout) {
     this.response = response;
     this.timeout = timeout;
+    this.head = response.getRequest().getMethod().equals("HEAD");
   }
 
   /// Sets the status and the length, or -1, and returns the headers. Nothing is sent yet.
@@ -60,38 +82,63 @@ final class Reply {
     send(true, ByteBuffer.wrap(body));
   }
 
-  void write(ByteBuffer bytes) throws IOException {
-    for (int at = bytes.position(); at < bytes.limit(); at += ConnectionPool.BUFFER_BYTES) {
-      int count = Math.min(ConnectionPool.BUFFER_BYTES, bytes.limit() - at);
-      send(sent + count == length, bytes.slice(at, count));
-    }
-  }
-
-  /// Returns a buffered stream, so that an early failure can still be reported by a status.
-  OutputStream stream() {
-    return new BufferedOutputStream(
-        new OutputStream() {
-          @Override
-          public void write(int value) throws IOException {
-            write(new byte[] {(byte) value}, 0, 1);
-          }
-
-          @Override
-          public void write(byte[] bytes, int from, int count) throws IOException {
-            Reply.this.write(ByteBuffer.wrap(bytes, from, count));
-          }
-        },
-        ConnectionPool.BUFFER_BYTES);
-  }
-
-  void end() throws IOException {
-    if (length < 0 && !hasStarted()) {
-      // Jetty would declare a length of 0, which is wrong for HEAD and 304.
+  /// Sends the response that [#begin] has prepared.
+  void body(Producer producer) throws IOException {
+    try {
+      producer.writeTo(new Body());
+      if (length < 0 && !hasStarted() && response.getStatus() != 304) {
+        response.getHeaders().put(HttpHeader.CONTENT_LENGTH, pending.position());
+      } else if (!hasStarted() && length < 0) {
+        throw new HeadComplete();
+      }
+      if (!ended) {
+        send(true, head ? BufferUtil.EMPTY_BUFFER : pending.flip());
+      }
+    } catch (HeadComplete _) {
+      // With a single write, Jetty would declare a length of 0.
       send(false, BufferUtil.EMPTY_BUFFER);
-    }
-    if (!ended) {
       send(true, BufferUtil.EMPTY_BUFFER);
     }
+  }
+
+  private final class Body extends OutputStream {
+
+    @Override
+    public void write(int value) throws IOException {
+      write(new byte[] {(byte) value}, 0, 1);
+    }
+
+    /// Copies only the bytes that neither fill a write nor end the body.
+    @Override
+    public void write(byte[] bytes, int from, int count) throws IOException {
+      for (int at = from; at < from + count; ) {
+        int part = Math.min(WRITE_BYTES - pending.position(), from + count - at);
+        if (pending.position() == 0 && (part == WRITE_BYTES || sent + part == length)) {
+          sendPart(ByteBuffer.wrap(bytes, at, part));
+        } else {
+          pending = pending.capacity() == 0 ? ByteBuffer.allocate(WRITE_BYTES) : pending;
+          if (!pending.put(bytes, at, part).hasRemaining()) {
+            sendPart(pending.flip());
+            pending.clear();
+          }
+        }
+        at += part;
+      }
+    }
+  }
+
+  private void sendPart(ByteBuffer bytes) throws IOException {
+    if (head) {
+      throw new HeadComplete();
+    }
+    if (length < 0
+        && !hasStarted()
+        && response.getRequest().getConnectionMetaData().getHttpVersion() == HttpVersion.HTTP_1_1) {
+      // After `Connection: close`, Jetty would send no chunks, and an abort would look like the
+      // end.
+      response.getHeaders().put(HttpHeader.TRANSFER_ENCODING, "chunked");
+    }
+    send(sent + bytes.remaining() == length, bytes);
   }
 
   private void send(boolean last, ByteBuffer bytes) throws IOException {

@@ -11,6 +11,8 @@ final class Reservation implements AutoCloseable {
   private final MemoryPool budget;
   private final String reader;
   private long held;
+  private long used;
+  private long largestBlock;
 
   /// @param reader the reader's IP address
   Reservation(MemoryPool budget, String reader) {
@@ -18,10 +20,23 @@ final class Reservation implements AutoCloseable {
     this.reader = reader;
   }
 
-  /// Reserves more memory.
+  /// Uses more memory, or less if the number is negative. The peak stays reserved until the end.
   ///
   /// @throws Rejection 503
   void add(long bytes) {
+    if (used + bytes > held) {
+      grow(used + bytes - held);
+    }
+    used += bytes;
+  }
+
+  /// Reserves memory for a block that replaces the previous one.
+  void addBlock(long bytes) {
+    add(Math.max(0, bytes - largestBlock));
+    largestBlock = Math.max(largestBlock, bytes);
+  }
+
+  private void grow(long bytes) {
     if (budget.tryReserve(reader, bytes)) {
       if (MemoryPool.ofProcess().tryReserve(GATEWAY, bytes)) {
         held += bytes;

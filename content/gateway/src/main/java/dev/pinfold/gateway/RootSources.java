@@ -3,7 +3,6 @@ package dev.pinfold.gateway;
 import dev.pinfold.gateway.holders.Holder;
 import dev.pinfold.gateway.holders.Holders;
 import dev.pinfold.model.Cid;
-import dev.pinfold.model.Multihash;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.Placement;
 import dev.pinfold.model.PlacementStatus;
@@ -13,7 +12,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Chooses the holders of one request's root.
-final class RootSources implements Retrieval.Sources {
+final class RootSources {
 
   private final Gateway gateway;
   private final ReaderRequest request;
@@ -25,29 +24,20 @@ final class RootSources implements Retrieval.Sources {
     this.pins = grant.pins();
   }
 
-  @Override
-  public @Nullable Holder next(Set<Holder> tried) {
+  /// Returns the best holder of a block that has not been tried, or null.
+  @Nullable Holder next(Cid block, Set<Holder> tried) {
     Holders holders = gateway.fleet().holders();
     Holder placed = first(holders.of(pins), tried);
     // The replicas may have moved since the request began.
     if (placed == null
         && !pins.isEmpty()
-        && request.decide(gateway.access, gateway.settings.proxies()) instanceof Grant current) {
+        && request.decide(gateway.access, gateway.settings.proxies(), request.target().segments())
+            instanceof Grant current) {
       pins = current.pins();
       placed = first(holders.of(pins), tried);
     }
-    if (placed != null || hasReplica()) {
-      // Other hosts may not speak for a root that has replicas.
-      return placed;
-    }
-    Cid root = request.target().root();
-    if (root.multihash().code() == Multihash.IDENTITY) {
-      return first(holders.any(), tried);
-    }
-    // The root of a sharded upload has no placements.
-    boolean searched =
-        gateway.settings.open() || pins.stream().allMatch(pin -> pin.placements().isEmpty());
-    return searched ? first(holders.search(root, tried), tried) : null;
+    // Without a replica, the blocks can be on the daemon that has received their upload.
+    return placed != null || hasReplica() ? placed : first(holders.search(block, tried), tried);
   }
 
   private static @Nullable Holder first(List<Holder> holders, Set<Holder> tried) {
@@ -60,9 +50,13 @@ final class RootSources implements Retrieval.Sources {
   }
 
   boolean hasReplica() {
+    return hasPlacement(PlacementStatus.PINNED);
+  }
+
+  private boolean hasPlacement(PlacementStatus status) {
     for (Pin pin : pins) {
       for (Placement placement : pin.placements().values()) {
-        if (placement.status() == PlacementStatus.PINNED) {
+        if (placement.status() == status) {
           return true;
         }
       }
@@ -70,18 +64,26 @@ final class RootSources implements Retrieval.Sources {
     return false;
   }
 
-  @Override
-  public boolean hasWhole(Holder holder) {
+  /// Returns whether a holder is known to store the root's whole DAG.
+  boolean hasWhole(Holder holder) {
     // Under another codec, the same block can have other links.
     long codec = request.target().root().codec();
     return pins.stream().anyMatch(pin -> pin.cid().codec() == codec && holder.hasWhole(pin));
   }
 
-  @Override
-  public Rejection absent() {
-    return hasReplica()
-        ? Rejection.unavailable(
-            "no peer with a usable gateway has the content; the operator can run `pinfold doctor`")
+  /// Has the holder's replica checked, after it has failed to deliver a block intact.
+  void reportDamage(Holder holder, Cid block) {
+    gateway.fleet().holders().reportDamage(holder, pins, block);
+  }
+
+  /// Returns the response for a block that no holder has.
+  Rejection absent() {
+    if (hasReplica()) {
+      return Rejection.unavailable(
+          "no peer with a usable gateway has the content; the operator can run `pinfold doctor`");
+    }
+    return hasPlacement(PlacementStatus.QUEUED) || hasPlacement(PlacementStatus.PINNING)
+        ? Rejection.unavailable("the peers are still fetching the content; retry later")
         : new Rejection(404, "no peer stores the content");
   }
 }

@@ -282,6 +282,12 @@ final class JettyTransport implements Transport {
   public void begin(int status, @Nullable String name) {
     start(status);
     trailerName = name;
+    if (request.getConnectionMetaData().getHttpVersion() == HttpVersion.HTTP_1_1
+        && !response.getHeaders().contains(HttpHeader.CONTENT_LENGTH)) {
+      // After `Connection: close`, Jetty would send no chunks, and an abort would look like the
+      // end.
+      response.getHeaders().put(HttpHeader.TRANSFER_ENCODING, "chunked");
+    }
     if (name != null && hasTrailers()) {
       response.getHeaders().put(HttpHeader.TRAILER, name);
       response.setTrailersSupplier(() -> trailers);

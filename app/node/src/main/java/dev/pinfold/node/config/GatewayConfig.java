@@ -92,7 +92,7 @@ public record GatewayConfig(
           "cache-size",
           ValueTypes.size(0, 1L << 40),
           "32MiB",
-          "Heap memory for cached small responses, limited to an eighth of the heap. 0 disables the"
+          "Heap memory for cached small blocks, limited to an eighth of the heap. 0 disables the"
               + " cache.");
   private static final Setting<Duration> HOLDER_TIMEOUT =
       KEYS.define(

@@ -18,7 +18,7 @@ record GatewayMetrics(Gateway gateway) implements MultiCollector {
         now.cacheHits());
     scrape.counter(
         "pinfold_gateway_holder_failures",
-        "Gateway reads from a daemon that failed, timed out or were truncated.",
+        "Gateway reads from a daemon that failed, timed out or found a damaged block.",
         now.holderFailures());
     scrape.counter(
         "pinfold_gateway_aborted_responses",

@@ -6,7 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.pinfold.model.Cid;
 import dev.pinfold.systems.Kubo;
@@ -30,7 +32,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Reads from two Kubo daemons. The first has `NoFetch` off, as by default.
+/// Reads from two Kubo daemons. The first has `NoFetch` off, and both have `HashOnRead` off, as by
+/// default.
 @Tag("daemons")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class GatewayContentTest {
@@ -48,7 +51,6 @@ class GatewayContentTest {
       Kubo daemon = Kubo.startWithGateway();
       daemons.add(daemon);
       daemon.run("config", "--json", "Gateway.NoFetch", Boolean.toString(i > 0));
-      daemon.run("config", "--json", "Datastore.HashOnRead", "true");
       daemon.restart();
       gateway.server.startAgent("peer" + i, daemon.api(), null);
     }
@@ -140,6 +142,93 @@ class GatewayContentTest {
   }
 
   @Test
+  void get_rewriteToDeniedFile_returns410() throws Exception {
+    String root =
+        pinned(
+            "_redirects",
+            "/a /page.html 200\n/b /dir 200\n/* /page.html 404",
+            "page.html",
+            "page",
+            "dir/index.html",
+            "index");
+    assertEquals("index", gateway.get("/b", "Host", subdomain(root)).getContentAsString());
+    gateway.deny(root + "/page.html");
+    gateway.deny(resolve(root + "/dir/index.html"));
+    gateway.await(410, root + "/dir/");
+    for (String path : List.of("/a", "/b", "/c")) {
+      assertEquals(410, status(path, "Host", subdomain(root)), path);
+    }
+  }
+
+  @Test
+  void get_page_isSandboxedOnlyOnASharedOrigin() throws Exception {
+    String root = pinned("a.html", "<p>", "a.svg", "<svg/>", "a.pdf", "%PDF-");
+    String policy = "Content-Security-Policy";
+    assertTrue(gateway.get(root + "/a.html").getHeaders().get(policy).startsWith("sandbox "));
+    assertTrue(gateway.get(root + "/a.svg").getHeaders().get(policy).startsWith("sandbox "));
+    assertNull(gateway.get(root + "/a.pdf").getHeaders().get(policy));
+    assertNull(gateway.get("/a.html", "Host", subdomain(root)).getHeaders().get(policy));
+  }
+
+  @Test
+  void get_commonFilesAndArchives_agreesWithKubo() throws Exception {
+    String root =
+        pinned(
+            "a.css",
+            "p{}",
+            "a.js",
+            "f()",
+            "a.json",
+            "1",
+            "a.wasm",
+            "x",
+            "a.webp",
+            "x",
+            "a.mp4",
+            "x",
+            "html",
+            "<!DOCTYPE html><p>",
+            "json",
+            "{\"a\":[1]}",
+            "pdf",
+            "%PDF-1.7\n",
+            "text",
+            "[a] é b",
+            "svg",
+            "<svg xmlns=\"http://www.w3.org/2000/svg\"/>",
+            "gif",
+            "GIF89a",
+            "large",
+            chunk() + chunk().repeat(3) + "end");
+    List<String> paths =
+        List.of(
+            "/a.css",
+            "/a.js",
+            "/a.json",
+            "/a.wasm",
+            "/a.webp",
+            "/a.mp4",
+            "/html",
+            "/json",
+            "/pdf",
+            "/text",
+            "/svg",
+            "/gif",
+            "/large",
+            "/?format=car",
+            "/large?format=car&car-dups=y",
+            "/large?format=car&dag-scope=entity&entity-bytes=20000:-1");
+    for (String path : paths) {
+      ContentResponse expected =
+          gateway.client.GET(daemons.getFirst().gateway().resolve(root + path));
+      ContentResponse actual = gateway.get(root + path);
+      assertEquals(
+          expected.getHeaders().get("Content-Type"), actual.getHeaders().get("Content-Type"), path);
+      assertArrayEquals(expected.getContent(), actual.getContent(), path);
+    }
+  }
+
+  @Test
   void get_directPin_servesItsBlockAndFetchesNothing() throws Exception {
     String cid = store("a.txt", "below a direct pin");
     String child = resolve("/ipfs/" + cid + "/a.txt").substring("/ipfs/".length());
@@ -167,7 +256,16 @@ class GatewayContentTest {
             "dir/y",
             "allowed");
     List<String> paths =
-        List.of("/file", "/site/", "/site?go-get=1", "/dir/x", "?format=car", "/file?format=raw");
+        List.of(
+            "/file",
+            "/site/",
+            "/site?go-get=1",
+            "/dir/x",
+            "?format=car",
+            "?format=tar",
+            "/dir?format=tar",
+            "/dir?format=car",
+            "/file?format=raw");
     for (String path : paths) {
       // The second response is cached.
       assertEquals(200, status(root + path), path);
@@ -180,6 +278,7 @@ class GatewayContentTest {
 
     for (String path : paths) {
       assertEquals(410, status(root + path), path);
+      assertEquals(410, gateway.head(root + path).getStatus(), path);
     }
     assertEquals(410, status(root + "/file", "If-None-Match", "*"));
     assertEquals(410, status("/site/", "Host", subdomain(root)));
@@ -197,7 +296,6 @@ class GatewayContentTest {
       intact.put(file + query, gateway.get(file + query).getContent());
     }
 
-    // The first daemon would fetch the block from the other.
     damage(daemons.getLast(), chunks.get(35));
     for (Map.Entry<String, byte[]> expected : intact.entrySet()) {
       long failures = gateway.metric("holder_failures_total");

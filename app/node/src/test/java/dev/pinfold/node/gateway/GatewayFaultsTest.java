@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpHandler;
@@ -36,6 +35,8 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
+import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -110,18 +111,36 @@ class GatewayFaultsTest {
     exchange.close();
   }
 
-  /// Pins a CID whose requests go to the handlers in turn, and returns its path.
-  private String pin(HttpHandler... handlers) {
-    Cid cid =
-        Cid.v1(
-            Cid.RAW,
-            Multihash.of(
-                Multihash.SHA2_256, Sha256.of(UUID.randomUUID().toString().getBytes(UTF_8))));
+  private static Cid cidOf(long codec, byte[] block) {
+    return Cid.v1(codec, Multihash.of(Multihash.SHA2_256, Sha256.of(block)));
+  }
+
+  /// Lets the handlers respond in turn to the requests for a block.
+  private void serve(byte[] block, HttpHandler... handlers) {
     AtomicInteger calls = new AtomicInteger();
     holder.createContext(
-        "/ipfs/" + cid,
+        "/ipfs/" + cidOf(Cid.RAW, block),
         exchange -> handlers[calls.getAndIncrement() % handlers.length].handle(exchange));
-    return gateway.pin(cid.toString(), "");
+  }
+
+  /// Pins a text whose requests go to the handlers in turn, and returns its path.
+  private String pin(String text, HttpHandler... handlers) {
+    serve(text.getBytes(UTF_8), handlers);
+    return gateway.pin(cidOf(Cid.RAW, text.getBytes(UTF_8)).toString(), "");
+  }
+
+  /// Pins a file of 32 GiB that repeats one block of 2 MiB. The holders respond to requests for its
+  /// CAR file with the probe block.
+  private String pinHugeFile() {
+    byte[] chunk = Arrays.copyOf(UUID.randomUUID().toString().getBytes(UTF_8), 1 << 21);
+    HexFormat hex = HexFormat.of();
+    String link = "12260a24" + hex.formatHex(cidOf(Cid.RAW, chunk).bytes());
+    // The data of the root has 81,922 bytes: the type of a file, and the size of each chunk.
+    byte[] root =
+        hex.parseHex(link.repeat(1 << 14) + "0a8280050802" + "2080808001".repeat(1 << 14));
+    serve(chunk, exchange -> respond(exchange, 200, chunk));
+    serve(root, exchange -> respond(exchange, 200, root));
+    return gateway.pin(cidOf(Cid.DAG_PB, root).toString(), "");
   }
 
   private HttpRequest.Builder request(String path) {
@@ -142,21 +161,17 @@ class GatewayFaultsTest {
     exchange.getResponseBody().flush();
   }
 
-  private static void sendEndlessly(HttpExchange exchange) throws IOException {
-    exchange.sendResponseHeaders(200, 0);
-    while (true) {
-      exchange.getResponseBody().write(new byte[16 << 10]);
-    }
-  }
-
   @Test
   void get_credentialsAndCookies_passInNeitherDirection() throws Exception {
+    CompletableFuture<String> received = new CompletableFuture<>();
     String path =
         pin(
+            "cookies",
             exchange -> {
+              received.complete(
+                  exchange.getRequestURI() + " " + exchange.getRequestHeaders().values());
               exchange.getResponseHeaders().add("Set-Cookie", "a=b");
-              text(200, exchange.getRequestURI() + " " + exchange.getRequestHeaders().values())
-                  .handle(exchange);
+              text(200, "cookies").handle(exchange);
             });
     HttpResponse<String> response =
         reader.send(
@@ -167,20 +182,23 @@ class GatewayFaultsTest {
             HttpResponse.BodyHandlers.ofString());
 
     assertEquals(HttpClient.Version.HTTP_2, response.version());
-    assertTrue(response.body().startsWith(path + "?filename=a "), response.body());
-    assertFalse(response.body().contains("secret"), response.body());
+    assertEquals("cookies", response.body());
+    assertFalse(received.get().contains("secret"), received.get());
     assertEquals(List.of(), response.headers().allValues("Set-Cookie"));
   }
 
   @ParameterizedTest
   @ValueSource(ints = {404, 412, 429, 500})
   void get_firstHolderReturnsAnError_usesTheNext(int status) throws Exception {
-    assertEquals("content", get(pin(text(status, "error"), text(200, "content"))).body());
+    String content = "after " + status;
+    assertEquals(
+        content,
+        get(pin(content, text(status, "error".repeat(60_000)), text(200, content))).body());
   }
 
   @Test
   void get_http2ReaderDisconnectsAfterTheLastByte_billsEveryByte() throws Exception {
-    String path = pin(text(200, "x".repeat(300_000)));
+    String path = pin("x".repeat(300_000), text(200, "x".repeat(300_000)));
     Services services = gateway.server.services();
     Owner owner = services.owners().ensure("alice");
     services
@@ -223,23 +241,18 @@ class GatewayFaultsTest {
           sendHalf(exchange);
           stopped.join();
         };
-    assertEquals("halfdone", get(pin(stalling, text(200, "halfdone"))).body());
+    assertEquals("halfdone", get(pin("halfdone", stalling, text(200, "halfdone"))).body());
   }
 
   @Test
-  void get_nextHolderHasOtherBytes_aborts() {
-    HttpHandler failing =
-        exchange -> {
-          sendHalf(exchange);
-          throw new IOException("the holder fails");
-        };
-    String path = pin(failing, text(200, "HALFDONE"));
-    assertThrows(IOException.class, () -> get(path));
+  void get_holdersReturnOtherBytes_sendsNoneOfThem() throws Exception {
+    assertEquals("right", get(pin("right", text(200, "wrong"), text(200, "right"))).body());
+    assertEquals(502, get(pin("lost", text(200, "LOST"))).statusCode());
   }
 
   @Test
   void get_takedownDuringTheBody_aborts() throws Exception {
-    String path = pin(GatewayFaultsTest::sendEndlessly);
+    String path = pinHugeFile();
     long aborted = gateway.metric("aborted_responses_total");
     try (InputStream body =
         reader.send(request(path).build(), HttpResponse.BodyHandlers.ofInputStream()).body()) {
@@ -254,10 +267,10 @@ class GatewayFaultsTest {
   @EnumSource(HttpClient.Version.class)
   void get_readerStopsReading_isDisconnectedAndReleasesItsMemory(HttpClient.Version version)
       throws Exception {
-    HttpRequest endless = request(pin(GatewayFaultsTest::sendEndlessly)).version(version).build();
+    HttpRequest endless = request(pinHugeFile()).version(version).build();
     try (InputStream body =
         reader.send(endless, HttpResponse.BodyHandlers.ofInputStream()).body()) {
-      assertEquals("other", get(pin(text(200, "other"))).body());
+      assertEquals(version.name(), get(pin(version.name(), text(200, version.name()))).body());
       POLL.until("the memory is released", () -> gateway.metric("memory_bytes") == 0);
       assertThrows(IOException.class, () -> body.transferTo(OutputStream.nullOutputStream()));
     }

@@ -23,8 +23,8 @@ final class TestGateway implements AutoCloseable {
   static final Poll POLL = Poll.every(50, Duration.ofMinutes(2));
 
   final Server server;
+  final HttpClient client = new HttpClient();
   private final Path denylist;
-  private final HttpClient client = new HttpClient();
 
   TestGateway(Path directory, int instantPeers, Map<String, String> settings) throws Exception {
     denylist = Files.createFile(directory.resolve("test.deny"));
@@ -56,6 +56,10 @@ final class TestGateway implements AutoCloseable {
               }
             })
         .send();
+  }
+
+  ContentResponse head(String path) throws Exception {
+    return client.newRequest(uri()).method("HEAD").path(path).send();
   }
 
   void await(int status, String path) {

@@ -64,9 +64,10 @@ class GatewayConformanceTest {
                   "--set=gateway.mode=open",
                   "--set=gateway.domains=[example.com]")) {
         importFixtures(kubo);
+        String block = kubo.run("add", "-Q", "--pin=false", System.getenv(HOME) + "/go.mod");
         Http gateway = Http.at(URI.create("http://" + listen));
         Await.until(
-            "the gateway has a holder", () -> gateway.get("/ipfs/bafkqaaa").status() == 200);
+            "the gateway has a holder", () -> gateway.get("/ipfs/" + block).status() == 200);
 
         ProcessBuilder suite = new ProcessBuilder(PROGRAM, "-test.v", SPECS);
         suite.environment().put("GATEWAY_URL", gateway.base().toString());
