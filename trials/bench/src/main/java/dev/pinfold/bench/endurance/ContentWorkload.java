@@ -172,9 +172,9 @@ final class ContentWorkload implements AutoCloseable {
     }
   }
 
-  /// A unique query bypasses the gateway's cache.
   private RawHttp.Answer get(String cid) throws IOException, InterruptedException {
-    return gateway.send(RawHttp.request("GET", "/ipfs/" + cid + "?read=" + reads++, "", ""));
+    reads++;
+    return gateway.send(RawHttp.request("GET", "/ipfs/" + cid, "", ""));
   }
 
   /// Reads every file once more, and returns the number of wrong responses in the whole run. An

@@ -68,6 +68,7 @@ final class Deployment implements AutoCloseable {
       if (content) {
         words.add(CLASSES);
         words.add("--set=gateway.listen=127.0.0.1:" + gatewayPorts[node]);
+        words.add("--set=gateway.cache-size=0");
         words.add("--set=backup.content.to=" + contentBackup);
       }
       Path data = node == 0 ? sets.copy(sets.loadedOnly(plan.pins()), name) : sets.empty(name);

@@ -17,9 +17,11 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -33,7 +35,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Reads the same files from Kubo directly, through nginx and through the gateway, in turn.
+/// Reads the same files from Kubo directly, through nginx and through the gateway, in turn. The
+/// peer
+/// with the gateway's guarantee is nginx in front of a second daemon, which has `HashOnRead`.
 final class GatewayPart {
 
   private static final int FILES = 200;
@@ -67,8 +71,7 @@ final class GatewayPart {
   /// A way to the content.
   ///
   /// @param proxy the process whose CPU time is reported, or null
-  /// @param repeated false if a unique query makes every request miss the gateway's cache
-  private record Route(String name, int port, @Nullable ProcessHandle proxy, boolean repeated) {
+  private record Route(String name, int port, @Nullable ProcessHandle proxy) {
 
     long cpuNanos() {
       return Stream.ofNullable(proxy)
@@ -95,54 +98,65 @@ final class GatewayPart {
     this.largeBytes = plan.quick() ? 256L << 20 : 1L << 30;
   }
 
+  /// A daemon with the files, and a server and nginx in front of it.
+  private record Stack(Route kubo, Route nginx, Route gateway, ServerProcess server) {}
+
   static void run(Plan plan, PinSets sets, Report report) throws Exception {
     Path data = sets.empty("gateway");
-    int[] ports = ServerProcess.freePorts(2);
-    try (Kubo kubo = Kubo.startWithGateway();
-        ServerProcess server =
-            ServerProcess.start(
-                plan,
-                data,
-                "--ipfs=" + kubo.api(),
-                "--set=replication.min=1",
-                "--set=replication.max=1",
-                "--set=gateway.listen=127.0.0.1:" + ports[0])) {
-      int direct = kubo.gateway().getPort();
-      Path config =
-          Files.writeString(data.resolve("nginx.conf"), nginxConfig(direct, ports[1]))
-              .toAbsolutePath();
-      Process nginx =
-          new ProcessBuilder(
-                  "nginx",
-                  "-e",
-                  "stderr",
-                  "-p",
-                  data.toAbsolutePath().toString(),
-                  "-c",
-                  config.toString())
-              .inheritIO()
-              .start();
-      try {
-        GatewayPart part = new GatewayPart(plan, report);
-        server.await(ports[0], "/ipfs/bafkqaaa");
-        part.pinFiles(kubo, server, Files.createDirectories(data.resolve("files")));
-        server.await(ports[0], "/ipfs/" + part.small.getLast());
-        part.measure(
-            server,
-            List.of(
-                new Route("Kubo", direct, null, false),
-                new Route("nginx", ports[1], nginx.toHandle(), false),
-                new Route("gateway", ports[0], server.handle(), false),
-                new Route("gateway, cached", ports[0], server.handle(), true)));
-      } finally {
-        nginx.destroy();
-        nginx.waitFor();
+    GatewayPart part = new GatewayPart(plan, report);
+    Deque<AutoCloseable> started = new ArrayDeque<>();
+    try {
+      part.measure(
+          part.start(data.resolve("plain"), false, started),
+          part.start(data.resolve("hashing"), true, started));
+    } finally {
+      for (AutoCloseable each : started) {
+        each.close();
       }
     }
     Disk.deleteTree(data);
   }
 
+  /// @param hashing whether the daemon has `HashOnRead`, and the gateway its cache
+  private Stack start(Path data, boolean hashing, Deque<AutoCloseable> started) throws IOException {
+    int[] ports = ServerProcess.freePorts(2);
+    Kubo kubo = Kubo.startWithGateway();
+    started.push(kubo);
+    kubo.run("config", "--json", "Datastore.HashOnRead", Boolean.toString(hashing));
+    kubo.restart();
+    ServerProcess server =
+        ServerProcess.start(
+            plan,
+            data,
+            "--ipfs=" + kubo.api(),
+            "--set=replication.min=1",
+            "--set=replication.max=1",
+            "--set=gateway.cache-size=" + (hashing ? "32MiB" : "0"),
+            "--set=gateway.listen=127.0.0.1:" + ports[0]);
+    started.push(server);
+    int direct = kubo.gateway().getPort();
+    String prefix = data.toAbsolutePath().toString();
+    Files.writeString(data.resolve("nginx.conf"), nginxConfig(direct, ports[1]));
+    Process nginx =
+        new ProcessBuilder("nginx", "-e", "stderr", "-p", prefix, "-c", prefix + "/nginx.conf")
+            .inheritIO()
+            .start();
+    started.push(
+        () -> {
+          nginx.destroy();
+          nginx.waitFor();
+        });
+    pinFiles(kubo, server, Files.createDirectories(data.resolve("files")));
+    server.await(ports[0], "/ipfs/" + small.getLast());
+    return new Stack(
+        new Route("Kubo", direct, null),
+        new Route(hashing ? "nginx with HashOnRead" : "nginx", ports[1], nginx.toHandle()),
+        new Route(hashing ? "gateway, cached" : "gateway", ports[0], server.handle()),
+        server);
+  }
+
   private void pinFiles(Kubo kubo, ServerProcess server, Path files) throws IOException {
+    small.clear();
     List<String> add = new ArrayList<>(List.of("add", "-q", "--pin=false", "--cid-version=1"));
     SplittableRandom random = new SplittableRandom(1);
     byte[] bytes = new byte[SMALL_BYTES];
@@ -171,17 +185,20 @@ final class GatewayPart {
     large = small.removeLast();
   }
 
-  private void measure(ServerProcess server, List<Route> routes) throws Exception {
+  private void measure(Stack plain, Stack hashing) throws Exception {
+    ServerProcess server = plain.server();
+    List<Route> routes =
+        List.of(plain.kubo(), plain.nginx(), plain.gateway(), hashing.nginx(), hashing.gateway());
     // The JIT compiler is still busy after 80,000 requests.
     for (int round = 0; round < (plan.quick() ? 2 : 8); round++) {
       rate(routes.get(2), 8);
-      rate(routes.get(3), 2);
+      rate(routes.get(4), 2);
       throughput(routes.get(2));
     }
     List<Double> rates =
         compare("4 KiB files", "requests/s", routes, route -> rate(route, plan.quick() ? 1 : 2));
-    goal("4 KiB files, gateway / nginx", rates.get(2) / rates.get(1), "times", Goal.atLeast(0.8));
-    goal("4 KiB files, cached / Kubo", rates.get(3) / rates.get(0), "times", Goal.atLeast(1));
+    ratios("4 KiB files", rates, 0.85);
+    goal("4 KiB files, cached / Kubo", rates.get(4) / rates.get(0), "times", Goal.atLeast(1));
 
     List<Double> latencies = compare("median latency", "ms", routes, this::latency);
     goal(
@@ -191,8 +208,8 @@ final class GatewayPart {
         Goal.atMost(2));
 
     String file = (largeBytes >> 20) + " MiB file";
-    List<Double> speeds = compare(file, "MB/s", routes.subList(0, 3), this::throughput);
-    goal(file + ", gateway / nginx", speeds.get(2) / speeds.get(1), "times", Goal.atLeast(0.9));
+    List<Double> speeds = compare(file, "MB/s", routes.subList(0, 4), this::throughput);
+    ratios(file, speeds, 0.95);
 
     long before = server.memoryBytes("VmRSS");
     try (RawHttp stalled = new RawHttp(routes.get(2).port())) {
@@ -239,7 +256,17 @@ final class GatewayPart {
     return medians;
   }
 
-  private void goal(String work, double value, String unit, Goal goal) {
+  private void ratios(String work, List<Double> medians, double target) {
+    double gateway = medians.get(2);
+    goal(
+        work + ", gateway / nginx with HashOnRead",
+        gateway / medians.get(3),
+        "times",
+        Goal.atLeast(target));
+    goal(work + ", gateway / nginx", gateway / medians.get(1), "times", null);
+  }
+
+  private void goal(String work, double value, String unit, @Nullable Goal goal) {
     report.figure(Part.GATEWAY, work, FILES, value, unit, goal, "");
   }
 
@@ -289,10 +316,7 @@ final class GatewayPart {
   /// Reads the next of some files, checks its length, and returns the time in nanoseconds.
   private long read(RawHttp http, Route route, List<String> cids, long bytes) throws IOException {
     long number = requests.incrementAndGet();
-    String path =
-        "/ipfs/"
-            + cids.get((int) (number % cids.size()))
-            + (route.repeated() ? "" : "?n=" + number);
+    String path = "/ipfs/" + cids.get((int) (number % cids.size()));
     long[] received = {0};
     long start = System.nanoTime();
     http.out().write(request(path));
