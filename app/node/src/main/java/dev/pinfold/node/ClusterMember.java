@@ -50,7 +50,6 @@ import dev.pinfold.node.store.UnfinishedRestore;
 import dev.pinfold.node.uploads.UploadsPart;
 import dev.pinfold.node.volume.LocalVolume;
 import dev.pinfold.node.webhooks.KeyFile;
-import dev.pinfold.pins.access.EgressRecorder;
 import dev.pinfold.pins.access.ServicesReader;
 import dev.pinfold.pins.documents.DocumentPinStore;
 import dev.pinfold.pins.egress.EgressBatch;
@@ -317,7 +316,7 @@ final class ClusterMember implements Deployment, Tenant {
         DocumentPinStore.expectRelayed(tenure.database());
         leader.take(admitted);
         leading = new Running<>(tenure, leader);
-        relay.egress().lead(leadership, new EgressRecorder(leader.services()));
+        relay.gateway().lead(leadership, leader.services());
         relay.lead(new Relay.Desk<>(leadership, leader.apis().byName()));
       }
       case Readership readership -> {
@@ -325,7 +324,8 @@ final class ClusterMember implements Deployment, Tenant {
         index.maintain(follower.store(), closing);
         follower.apis().policies().admit(admitted);
         reading = new Running<>(tenure, follower);
-        fleet = GatewayStartup.startFleet(process, follower.services(), closing);
+        fleet =
+            GatewayStartup.startFleet(process, follower.services(), relay.gateway()::send, closing);
         // The denylist may have changed while this member had no store.
         purgeGateway();
         replica.begin(readership, follower.services());
@@ -390,7 +390,7 @@ final class ClusterMember implements Deployment, Tenant {
 
   @Override
   public void recordEgress(EgressBatch batch) {
-    relay.egress().send(batch);
+    relay.gateway().send(batch);
   }
 
   @Override

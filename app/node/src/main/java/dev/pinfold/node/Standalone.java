@@ -68,7 +68,9 @@ record Standalone(
             },
             config.data()::resolve,
             closing);
-    Gateway.Fleet fleet = GatewayStartup.startFleet(process, leader.services(), closing);
+    Gateway.Fleet fleet =
+        GatewayStartup.startFleet(
+            process, leader.services(), leader.services().recovery()::check, closing);
     started.set(fleet);
     List<Listener> listeners = listen.apply(leader);
     Listener.startAll(listeners, closing);

@@ -19,6 +19,7 @@ import dev.pinfold.pins.access.EgressMeter;
 import dev.pinfold.pins.access.GatewayAccess;
 import dev.pinfold.pins.access.ServicesReader;
 import dev.pinfold.pins.egress.EgressBatch;
+import dev.pinfold.pins.hosts.ReadFailure;
 import dev.pinfold.pins.service.Services;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -36,8 +37,9 @@ public final class GatewayStartup {
   private GatewayStartup() {}
 
   /// Starts the components that need an open store. Returns null if the gateway is disabled.
+  /// @param damage delivers a report of damage to the leader
   public static Gateway.@Nullable Fleet startFleet(
-      ServerProcess process, Services services, Closing closing) {
+      ServerProcess process, Services services, Consumer<ReadFailure> damage, Closing closing) {
     NodeConfig config = process.config();
     if (!config.gateway().endpoint().enabled()) {
       return null;
@@ -48,7 +50,8 @@ public final class GatewayStartup {
             new AddressRule(
                 config.gateway().autoApprove(),
                 AddressRule::isOwn,
-                address -> isMember(config, address)));
+                address -> isMember(config, address)),
+            damage);
     closing.add("gateway holders", holders::close);
     closing.add("holder metrics", process.metrics().offer(new HolderMetrics(holders)));
     return new Gateway.Fleet(

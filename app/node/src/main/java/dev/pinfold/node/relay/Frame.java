@@ -27,6 +27,9 @@ record Frame(byte[] bytes) {
   /// batch is applied, or [#UNTOUCHED].
   static final byte EGRESS = 'M';
 
+  /// A gateway's report of a damaged replica, with the same link and responses as [#EGRESS].
+  static final byte DAMAGE = 'R';
+
   /// The name of an upload's file, which the leader sends to another member on a link of its own.
   /// The response is [#DATA] frames and an empty [#END], or [#UNTOUCHED] if the file is absent.
   static final byte UPLOAD_PART = 'P';

@@ -43,7 +43,7 @@ public final class Relay {
   private final String name;
   private final Member member;
   private final Forwarder forwarder;
-  private final EgressRelay egress;
+  private final GatewayRelay gateway;
   private final PartRelay parts;
   private final String operationPrefix =
       Long.toUnsignedString(new SecureRandom().nextLong(), 36) + "-";
@@ -56,12 +56,12 @@ public final class Relay {
     this.name = name;
     this.member = member;
     this.forwarder = new Forwarder(member);
-    this.egress = new EgressRelay(name, member);
+    this.gateway = new GatewayRelay(name, member);
     this.parts = new PartRelay(name, member, parts);
   }
 
-  public EgressRelay egress() {
-    return egress;
+  public GatewayRelay gateway() {
+    return gateway;
   }
 
   public PartRelay parts() {
@@ -216,8 +216,8 @@ public final class Relay {
     ForwardedRequest request;
     do {
       Frame first = new Frame(link.receive(Forwarder.IDLE));
-      if (first.kind() == Frame.EGRESS) {
-        egress.answer(link, first);
+      if (first.kind() == Frame.EGRESS || first.kind() == Frame.DAMAGE) {
+        gateway.answer(link, first);
         return;
       }
       if (first.kind() == Frame.UPLOAD_PART) {

@@ -4,7 +4,6 @@ import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.PeriodicTask;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
-import dev.pinfold.base.Seldom;
 import dev.pinfold.content.http.Deadline;
 import dev.pinfold.content.kubo.ProbeBlock;
 import dev.pinfold.model.Cid;
@@ -12,6 +11,7 @@ import dev.pinfold.model.Pin;
 import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.pins.hosts.HolderStatus;
 import dev.pinfold.pins.hosts.PeerGateways;
+import dev.pinfold.pins.hosts.ReadFailure;
 import dev.pinfold.pins.service.Peer;
 import dev.pinfold.pins.service.Peers;
 import dev.pinfold.pins.service.Services;
@@ -29,6 +29,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -38,7 +39,6 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Thread-safe.
 public final class Holders implements AutoCloseable {
-  private static final System.Logger LOG = System.getLogger(Holders.class.getName());
   private static final Duration REFRESH = Duration.ofMillis(500);
 
   /// The most holders that are returned for one request.
@@ -66,19 +66,23 @@ public final class Holders implements AutoCloseable {
   private final PeerGateways gateways;
   private final AddressRule rule;
   private final BlockSearch search = new BlockSearch();
-  private final Seldom damageLog = new Seldom();
+  private final DamageReports damage;
   private final PeriodicTask task = new PeriodicTask("gateway-holders", this::step, REFRESH);
   private volatile Map<String, Host> hosts = Map.of();
 
-  private Holders(Services services, AddressRule rule) {
+  private Holders(Services services, AddressRule rule, Consumer<ReadFailure> leader) {
     this.peers = services.peers();
     this.gateways = new PeerGateways(services.registry());
     this.rule = rule;
+    this.damage = new DamageReports(leader, services.clock());
   }
 
   /// Reads the peers' addresses and starts to probe them. It never writes to the store.
-  public static Holders start(Services services, AddressRule rule) {
-    Holders holders = new Holders(services, rule);
+  ///
+  /// @param leader delivers a report of damage to the leader, and throws if it must be repeated
+  public static Holders start(Services services, AddressRule rule, Consumer<ReadFailure> leader) {
+    Holders holders = new Holders(services, rule, leader);
+    holders.damage.start();
     holders.task.startAfter(holders.step());
     return holders;
   }
@@ -115,16 +119,11 @@ public final class Holders implements AutoCloseable {
   }
 
   /// Reports that a holder has returned a block that fails its hash, or cannot read a block of a
-  /// confirmed replica. It never blocks or throws.
+  /// confirmed replica, so that its agent checks the replica. It never blocks or throws.
   ///
   /// @param pins the pins of the requested root; may be empty
   public void reportDamage(Holder holder, List<Pin> pins, Cid block) {
-    damageLog.say(
-        holder.peer(),
-        more ->
-            LOG.log(
-                System.Logger.Level.WARNING,
-                "peer " + holder.peer() + " cannot return block " + block + " intact" + more));
+    damage.add(holder.peer(), pins, block);
   }
 
   /// Returns the state of every peer's gateway, sorted by peer id.
@@ -283,6 +282,7 @@ public final class Holders implements AutoCloseable {
   @Override
   public void close() {
     task.finish();
+    damage.close();
     replace(Map.of());
   }
 }

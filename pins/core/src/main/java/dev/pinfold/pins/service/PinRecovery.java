@@ -5,8 +5,10 @@ import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
+import dev.pinfold.model.Placement;
 import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.pins.PinStore;
+import dev.pinfold.pins.hosts.ReadFailure;
 import dev.pinfold.pins.work.Arrivals;
 import java.time.Duration;
 import java.util.List;
@@ -69,6 +71,24 @@ public final class PinRecovery {
     }
     Pin checked = store.pin(cid);
     return checked == null ? pin : checked;
+  }
+
+  /// Has an agent check the replica that a gateway could not read, and report any damage. Does not
+  /// wait.
+  public void check(ReadFailure failure) {
+    String peer = failure.peer();
+    if (peers.find(peer) == null) {
+      return;
+    }
+    if (failure.pin() == null) {
+      peers.scrubs().requestAfterErrors(peer, false);
+      return;
+    }
+    Pin pin = store.pin(Cid.parse(failure.pin()));
+    Placement placement = pin == null ? null : pin.placements().get(peer);
+    if (pin != null && placement != null && placement.status() == PlacementStatus.PINNED) {
+      request(List.of(peer), pin);
+    }
   }
 
   private void request(List<String> holders, Pin pin) {

@@ -2,6 +2,7 @@ package dev.pinfold.acceptance.gateway;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -32,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// The acceptance of reported addresses, and delegated routing.
+/// The acceptance of reported addresses, reports of damage, and delegated routing.
 @Tag("daemons")
 class GatewayHostsTest {
   @TempDir static Path directory;
@@ -193,6 +194,31 @@ class GatewayHostsTest {
       assertState("older", "disabled", "");
       served.gateway().get(second).expect(404);
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"corrupt, root", "missing, root", "corrupt, inner"})
+  void failedReadShowsInThePinsHealth(String damage, String requested) throws Exception {
+    byte[] content = (damage + requested).getBytes(UTF_8);
+    String root = served.publish(damage + requested, content);
+    String inner = served.kubo().add(content, "--only-hash");
+    Path file = served.kubo().blockFile(inner);
+    if (damage.equals("missing")) {
+      Files.delete(file);
+    } else {
+      byte[] block = Files.readAllBytes(file);
+      block[block.length / 2] ^= 1;
+      Files.write(file, block);
+    }
+
+    String path = "/ipfs/" + (requested.equals("root") ? root + "/file" : inner);
+    Await.until(
+        "the pin is unavailable",
+        () -> {
+          assertNotEquals(200, served.gateway().get(path).status());
+          return server.admin().get("/v1/pins/" + root).expect(200).json();
+        },
+        pin -> pin.path("health").asText().equals("unavailable"));
   }
 
   @Test

@@ -1,5 +1,6 @@
 package dev.pinfold.acceptance.gateway;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -21,12 +22,15 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
@@ -142,6 +146,33 @@ class HolderLossTest {
     reader.join();
 
     assertRelayKeepsTheAgentsAddress();
+  }
+
+  @Test
+  void readThroughAnyMemberHasACorruptReplicaRepaired() throws Exception {
+    Map<Path, byte[]> intact = new HashMap<>();
+    for (URI gateway : gateways) {
+      byte[] content = ("read through " + gateway).getBytes(UTF_8);
+      String cid = pinOnFirstTwo(content);
+      Path file = daemons.getFirst().blockFile(cid);
+      byte[] block = Files.readAllBytes(file);
+      intact.put(file, block.clone());
+      block[block.length / 2] ^= 1;
+      Files.write(file, block);
+      Await.until(
+          "the agent knows of the damage",
+          () -> {
+            try (InputStream body = open(gateway, cid)) {
+              assertArrayEquals(content, body.readAllBytes());
+            }
+            String scrub = "/v1/peers/" + daemons.getFirst().id() + "/scrub";
+            return members.getFirst().admin().get(scrub).expect(200).body().contains(cid);
+          });
+    }
+    for (Map.Entry<Path, byte[]> block : intact.entrySet()) {
+      Await.until(
+          "the repair", () -> Arrays.equals(block.getValue(), Files.readAllBytes(block.getKey())));
+    }
   }
 
   private void awaitAllReady() throws Exception {
