@@ -343,6 +343,23 @@ class DeliveryTest {
   }
 
   @Test
+  void pinned_replicasAreCheckedBeforeASurplusUnpin_isNotAnnouncedAgain() throws Exception {
+    start(SOON);
+    want(alice, 1, 2, "a", "b", "c");
+    report(1, "a", Observation.PINNED);
+    report(1, "b", Observation.PINNED);
+    assertEquals(List.of("pin.pinned"), collected());
+    store.apply(new Command.Assign(cid(1), on("a", "b"), null, null)).orThrow();
+    for (String peer : List.of("a", "b", "a")) {
+      clock.shift = clock.shift.plusSeconds(40);
+      Instant before = store.pin(cid(1)).placements().get(peer).observed();
+      store.apply(new Command.Verify(cid(1), peer, true)).orThrow();
+      assertTrue(store.pin(cid(1)).placements().get(peer).observed().isAfter(before));
+      assertEquals(List.of("pin.pinned"), collected());
+    }
+  }
+
+  @Test
   void aRequestForPinnedContentAndALoweredMinimumAreAnnounced() throws Exception {
     start(SOON);
     pin(services.owners().ensure("bob"), 1);

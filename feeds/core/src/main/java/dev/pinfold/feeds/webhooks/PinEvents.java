@@ -37,6 +37,23 @@ final class PinEvents {
       Instant at,
       String error) {}
 
+  /// A placement, and the time at which its peer reported its status.
+  private record Report(Placement placement, Instant at) {
+
+    /// Every later check of a replica advances [Placement#observed], so the history comes first.
+    static Report of(String peer, Placement placement, List<PinEvent> history) {
+      return new Report(
+          placement,
+          history.stream()
+              .filter(entry -> entry.kind() == Kind.PINNED && entry.peer().equals(peer))
+              .map(PinEvent::at)
+              .findFirst()
+              .filter(_ -> placement.status() == PlacementStatus.PINNED)
+              .filter(at -> !at.isBefore(placement.assigned()))
+              .orElse(placement.observed()));
+    }
+  }
+
   private PinEvents() {}
 
   /// Returns the events that occurred at `from` or later.
@@ -68,14 +85,14 @@ final class PinEvents {
     if (pin != null) {
       events.addAll(quotaFailures(pin, history, from));
     }
-    Placement deciding = pin == null || OverQuota.hasFailed(pin) ? null : decidingPlacement(pin);
+    Report deciding = pin == null || OverQuota.hasFailed(pin) ? null : decidingReport(pin, history);
     if (pin == null || deciding == null) {
       return events;
     }
     boolean pinned = pin.status() == PinStatus.PINNED;
     Instant edited = lastEdit(pin, recent);
     for (RequestRef ref : pin.requests()) {
-      Instant since = later(deciding.observed(), Instant.ofEpochMilli(ref.id().millis()));
+      Instant since = later(deciding.at(), Instant.ofEpochMilli(ref.id().millis()));
       Instant at = since.isBefore(from) ? edited : since;
       if (at != null && ref.isActive()) {
         events.add(
@@ -85,7 +102,7 @@ final class PinEvents {
                 ref.id(),
                 ref.id() + " " + since.toEpochMilli(),
                 at,
-                pinned ? "" : deciding.error()));
+                pinned ? "" : deciding.placement().error()));
       }
     }
     return events;
@@ -138,22 +155,25 @@ final class PinEvents {
 
   /// Returns the replica that completed the minimum of a pinned pin, or the placement whose
   /// failure left too few for it. Returns null for other statuses.
-  private static @Nullable Placement decidingPlacement(Pin pin) {
-    Stream<Placement> oldestFirst =
-        pin.placements().values().stream().sorted(Comparator.comparing(Placement::observed));
+  private static @Nullable Report decidingReport(Pin pin, List<PinEvent> history) {
+    Stream<Report> oldestFirst =
+        pin.placements().entrySet().stream()
+            .map(each -> Report.of(each.getKey(), each.getValue(), history))
+            .sorted(Comparator.comparing(Report::at));
     long assigned =
         pin.placements().values().stream()
             .filter(each -> each.status().intent() == PinIntent.HELD)
             .count();
-    Stream<Placement> candidates =
+    Stream<Report> candidates =
         switch (pin.status()) {
           case PINNED ->
               oldestFirst
-                  .filter(each -> each.status() == PlacementStatus.PINNED)
+                  .filter(each -> each.placement().status() == PlacementStatus.PINNED)
                   .limit(Math.max(1, pin.replicationMin()));
           case FAILED ->
               oldestFirst
-                  .filter(each -> each.status() == PlacementStatus.FAILED && each.due() == null)
+                  .filter(each -> each.placement().status() == PlacementStatus.FAILED)
+                  .filter(each -> each.placement().due() == null)
                   .limit(Math.max(1, assigned - Math.max(1, pin.replicationMin()) + 1));
           case QUEUED, PINNING -> Stream.empty();
         };
