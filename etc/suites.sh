@@ -12,7 +12,7 @@
 : "${root:?}"
 
 # The suites of ./dev check --all. The soak run is separate.
-readonly ALL_SUITES=(quick lengths contracts nodes members shards kills imports daemons backups feeds drivers console models histories packages zfs)
+readonly ALL_SUITES=(quick lengths contracts nodes members shards kills imports daemons backups feeds drivers documents console models histories packages zfs)
 
 # The file SUITE-HASH contains the status, the number of tests, the wall and CPU seconds, and the date of a part's latest run.
 readonly RESULTS=${XDG_CACHE_HOME:-$HOME/.cache}/pinfold/test-results
@@ -78,7 +78,7 @@ affected_parts() {
       everywhere = !(module in modules) || index(list, " everywhere ")
       classes = index(path, module "/src/test/") == 1 ? "test" : "main"
       for (i = 1; i <= parts; i++) {
-        if ((index(list, " all ") || index(list, " " suite[i] " ")) &&
+        if ((index(list, " all ") || index(list, " " suite[i] " ")) && !index(list, " -" suite[i] " ") &&
           (everywhere || suite[i] == "quick" || (module, classes, tested[i]) in depends)) print suite[i], tested[i], $0
       }
     }' input=rules "$root/etc/suite-inputs.txt" input=dependents <(module_dependents) \

@@ -20,8 +20,8 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        suite: [quick, lengths, contracts, nodes, members, shards, kills, imports, daemons, backups, feeds, drivers, console,
-          models, histories, packages, zfs]
+        suite: [quick, lengths, contracts, nodes, members, shards, kills, imports, daemons, backups, feeds, drivers, documents,
+          console, models, histories, packages, zfs]
     # The tests install Debian packages, create network namespaces and mount small file systems.
     container:
       image: buildpack-deps:trixie

@@ -16,6 +16,7 @@ enum Suite {
   PACKAGES,
   CONSOLE,
   DRIVERS,
+  DOCUMENTS,
   SHARDS,
   MEMBERS,
   NODES,
@@ -36,6 +37,9 @@ enum Suite {
   /// Some scenarios start a dozen servers, and share the processors with two other classes.
   private static final String LONG_SCENARIO_TIMEOUT =
       "-Djunit.jupiter.execution.timeout.default=18m";
+
+  /// Makes the fixtures fail a test that uses pins, because their changes do not select its suite.
+  static final String WITHOUT_PINS = "-Dtests.withoutPins=true";
 
   static Suite named(String name) {
     return valueOf(name.toUpperCase(Locale.ROOT));
@@ -75,6 +79,8 @@ enum Suite {
               "-Dtests.soak=true",
               "-Djunit.jupiter.execution.timeout.default=12h");
       case SHARDS, PACKAGES, CONSOLE -> List.of(LONG_SCENARIO_TIMEOUT);
+      case DOCUMENTS -> List.of(LONG_SCENARIO_TIMEOUT, WITHOUT_PINS);
+      case DRIVERS -> List.of(WITHOUT_PINS);
       default -> List.of();
     };
   }

@@ -1,6 +1,7 @@
 package dev.pinfold.runner;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.stream.Collectors.toSet;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /// Checks this repository for the condition under which `./dev check --since` may omit a module:
@@ -24,6 +26,8 @@ class ModuleInputsTest {
   private static final Pattern PARENT_PATH =
       Pattern.compile("(Path\\.of|new File|resolve)\\(\\s*\"\\.\\.[\"/][^;]*");
   private static final Pattern SHARED_DIRECTORY = Pattern.compile("[\"/](docs|etc|examples)[\"/]");
+  private static final Pattern PIN_CLASSES =
+      Pattern.compile("dev\\.pinfold\\.(pins|cql|contentbackup|gateway|agent|node|cli)\\.");
 
   @Test
   void dependents_comparedWithMavenClassPaths_includeEveryEntry() throws Exception {
@@ -75,6 +79,28 @@ class ModuleInputsTest {
         Set.of("WarehouseContract.java"),
         found,
         "A long test that uses another module's files needs a rule in etc/suite-inputs.txt.");
+  }
+
+  @Test
+  void pinChange_omittedAcceptanceSuites_areThoseThatCannotUsePins() throws Exception {
+    List<String> omitted = new ArrayList<>(acceptanceSuites("base/pom.xml"));
+    omitted.removeAll(acceptanceSuites("pins/core/src/main/java/PinStore.java"));
+    assertEquals(
+        Stream.of(Suite.values())
+            .filter(suite -> suite.jvmOptions().contains(Suite.WITHOUT_PINS))
+            .map(Suite::toString)
+            .collect(toSet()),
+        Set.copyOf(omitted));
+    // The fixtures check requests and commands, but not calls in the test's own process.
+    for (String file :
+        shell("matches -lE '@Tag\\(\"(" + String.join("|", omitted) + ")\"' -- '*.java'")) {
+      assertFalse(PIN_CLASSES.matcher(Files.readString(ROOT.resolve(file))).find(), file);
+    }
+  }
+
+  private static List<String> acceptanceSuites(String changed) throws Exception {
+    return shell(
+        "echo " + changed + " | affected_parts | awk '$2 == \"trials/acceptance\" { print $1 }'");
   }
 
   /// Returns whether a file is a test without tags that no other class extends or calls.

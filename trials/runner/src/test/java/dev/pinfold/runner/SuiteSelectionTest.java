@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Matcher;
@@ -98,6 +99,17 @@ class SuiteSelectionTest {
   }
 
   @Test
+  void sinceAndResume_changeInAPinStore_omitTheSuitesWithoutPins() throws Exception {
+    shell("touch pins/cql/src/main/Store.java");
+    Set<String> expected = new HashSet<>(ALL);
+    expected.removeAll(Set.of("documents", "drivers"));
+    assertEquals(expected, selected("--since HEAD"));
+    assertEquals(expected, selected("--all --resume"));
+    shell("echo >>pins/cql/pom.xml");
+    assertEquals(ALL, selected("--since HEAD"));
+  }
+
+  @Test
   void record_partsOfARun_keepsTheirFiguresAndFailsInheritedTags() throws Exception {
     String status =
         shell(
@@ -154,6 +166,16 @@ class SuiteSelectionTest {
     assertEquals(
         ALL,
         list("suite: \\[([^]]*)]", Files.readString(ROOT.resolve(".github/workflows/check.yml"))));
+  }
+
+  @Test
+  void maven_excludesTheTagOfEveryLongSuite() throws Exception {
+    Set<String> tags = new HashSet<>(ALL);
+    // The tests of lengths are also quick tests, and those of zfs have their own engine.
+    tags.removeAll(Set.of("quick", "lengths", "zfs"));
+    tags.add("long");
+    assertEquals(
+        tags, list("<tests.excludedGroups>([^<]+)<", Files.readString(ROOT.resolve("pom.xml"))));
   }
 
   private Set<String> selected(String options) throws Exception {

@@ -46,7 +46,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A feed of documents to a real MongoDB, and change streams, on real servers that are killed.
-@Tag("feeds")
+@Tag("documents")
 class DocumentChangesTest {
   private static final String FULL_COPY = "is starting a full copy";
   private static final String LAST = "last";

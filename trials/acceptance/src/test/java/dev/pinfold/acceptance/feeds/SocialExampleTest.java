@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Runs `examples/social` on two nodes in two regions, with PostgreSQL and Neo4j.
-@Tag("feeds")
+@Tag("documents")
 class SocialExampleTest {
   @TempDir Path directory;
 

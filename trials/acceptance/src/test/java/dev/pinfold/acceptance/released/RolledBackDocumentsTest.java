@@ -33,7 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Opens documents with unique, compound and text indexes, which release e2df7b64 did not maintain
 /// during a rollback.
-@Tag("backups")
+@Tag("documents")
 class RolledBackDocumentsTest {
   private static final String LOG = "document-rollback";
   private static final Document COMPOUND = Document.parse("{email: 1, rank: -1}");

@@ -41,7 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Documents outgrow one server: they are loaded into shards, used by a driver through all nodes,
 /// spread over a further one, saved, and restored to another cluster.
-@Tag("shards")
+@Tag("documents")
 @Tag("soak")
 class DocumentsOnShardsTest {
   private static final int ORDERS = 2_000;

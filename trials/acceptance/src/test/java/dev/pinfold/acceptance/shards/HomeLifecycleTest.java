@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Takes a home through its life on real nodes in this process. A document's region is judged by
 /// reading it while the nodes of other regions are stopped.
-@Tag("shards")
+@Tag("documents")
 class HomeLifecycleTest {
   private static final int DOCUMENTS = 40;
 

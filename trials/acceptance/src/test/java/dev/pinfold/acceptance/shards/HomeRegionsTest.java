@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Runs three regions of three members, each region in a network namespace. The region `rN` has the
 /// home `hN`.
-@Tag("shards")
+@Tag("documents")
 @Tag("alone")
 class HomeRegionsTest {
   private static final int MEMBERS_PER_REGION = 3;

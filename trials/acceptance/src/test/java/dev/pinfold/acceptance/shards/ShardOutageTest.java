@@ -80,7 +80,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Requests within a hash tag need only its shard and the directory, and keep their guarantees.
 /// The shard that stops has the version of MongoDB's catalog. The tests share one cluster.
-@Tag("shards")
+@Tag("documents")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
