@@ -64,7 +64,9 @@ class CompressionLimitsTest {
 
   @Test
   void expansionIsLimited() throws IOException {
-    byte[] twoGibibytes = repeated(Zstd.compress(new byte[1 << 20]), 2 << 10).toByteArray();
+    // Zeros would be rejected as binary before they reach the limit.
+    byte[] mebibyte = "a".repeat(1 << 20).getBytes(StandardCharsets.UTF_8);
+    byte[] twoGibibytes = repeated(Zstd.compress(mebibyte), 2 << 10).toByteArray();
     assertEquals(ErrorCodes.TOO_COMPRESSED, failure(gzip(twoGibibytes, 1)));
   }
 
