@@ -83,9 +83,10 @@ groups:
         annotations:
           summary: The gateway cannot record its egress in the usage ledger.
           runbook: docs/guides/gateway-owners.md#failures
+      # 501 is the correct response to a request for a feature that the server does not offer.
       - alert: PinfoldServerErrors
         expr: >-
-          sum by (job, api) (rate(pinfold_http_request_seconds_count{status=~"5.."}[5m]))
+          sum by (job, api) (rate(pinfold_http_request_seconds_count{status=~"5..",status!="501"}[5m]))
           / sum by (job, api) (rate(pinfold_http_request_seconds_count[5m])) > 0.05
         for: 10m
         labels: {severity: warning}

@@ -48,3 +48,14 @@ tests:
           - {labels: '{alertname="PinfoldStoreUnreadable"}', value: 1}
           - {labels: '{alertname="PinfoldEgressNotRecorded"}', value: 1}
           - {labels: '{alertname="PinfoldServerErrors"}', value: 1}
+
+  - name: status 501 is not a server error
+    interval: 1m
+    input_series:
+      - {series: 'up{job="pinfold",instance="a"}', values: 1+0x20}
+      - {series: 'pinfold_http_request_seconds_count{api="gateway",status="200"}', values: 0+10x20}
+      - {series: 'pinfold_http_request_seconds_count{api="gateway",status="501"}', values: 0+90x20}
+    promql_expr_test:
+      - expr: ALERTS
+        eval_time: 20m
+        exp_samples: []
