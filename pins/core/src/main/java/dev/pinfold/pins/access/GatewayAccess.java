@@ -93,7 +93,7 @@ public final class GatewayAccess {
                   int owner = gateways.ownerOf(name);
                   return owner == 0
                       ? GatewayHost.COMMON
-                      : GatewayHost.of(services.store(), owner, gateways.of(owner));
+                      : GatewayHost.of(services, owner, gateways.of(owner));
                 }));
   }
 

@@ -54,6 +54,13 @@ public record Versions(
     return Stream.concat(complete.stream(), Stream.ofNullable(pending)).toList();
   }
 
+  /// Returns whether a request belongs to any version, including an obsolete one.
+  public boolean lists(RequestId request) {
+    return (creation != null && creation.version.request.equals(request))
+        || Stream.concat(all().stream(), obsolete.stream())
+            .anyMatch(version -> version.request.equals(request));
+  }
+
   /// Returns the complete version with a CID, or null.
   public @Nullable Version find(@Nullable Cid cid) {
     return complete.stream()

@@ -28,6 +28,12 @@ public interface PresetRequests {
   /// unless the successor exists or a tracked name needs it.
   void retain(PinRequest holder, Cid cid, RequestId successor);
 
+  /// Sets the time of a request to now, as pinning its CID again does.
+  ///
+  /// @throws dev.pinfold.base.ProblemException `version_conflict` if it has changed since it was
+  /// read
+  void renew(PinRequest request);
+
   /// Creates an unkeyed request at most once, and completes the replacement of another one.
   ///
   /// @param replaced the request to replace, or null

@@ -668,6 +668,20 @@ public final class PinService {
     }
 
     @Override
+    public void renew(PinRequest request) {
+      Command.Want want =
+          new Command.Want(
+              request.cid(),
+              request.id(),
+              request.keyed(),
+              request.spec(),
+              clock.instant(),
+              writer.lenientAllocator(),
+              request.version());
+      writer.apply(List.of(new Submission(want, null, true))).getFirst().orThrow();
+    }
+
+    @Override
     public Outcome create(
         RequestId id, Cid cid, PinSpec spec, @Nullable RequestId replaced, @Nullable Cid near) {
       Owner owner = Owners.stored(peers.registry(), id.owner());

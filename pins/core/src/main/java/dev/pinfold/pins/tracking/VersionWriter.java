@@ -15,6 +15,7 @@ import dev.pinfold.pins.PinBatches;
 import dev.pinfold.pins.assessment.Assessment;
 import dev.pinfold.pins.names.NameError;
 import dev.pinfold.pins.names.NameRecords;
+import dev.pinfold.pins.names.Resolution;
 import dev.pinfold.pins.names.TrackedName;
 import dev.pinfold.pins.names.TrackedName.Removal;
 import dev.pinfold.pins.names.VersionRules;
@@ -77,6 +78,7 @@ record VersionWriter(Services services, NameRecords records) {
       } else {
         Versions planned = plan(name);
         if (!planned.equals(versions)) {
+          renewIfRevisited(name);
           name = swap(name, planned);
         } else if (name.removal() == Removal.NONE
             || (versions.retained() != null && versions.pending() == null)) {
@@ -88,6 +90,22 @@ record VersionWriter(Services services, NameRecords records) {
       }
     }
     return null;
+  }
+
+  /// Makes the kept version to which a name returns the owner's newest request. A site then stays
+  /// on it after the tracking ends.
+  private void renewIfRevisited(TrackedName name) {
+    Resolution.Target target = name.resolution().target();
+    Versions versions = name.versions();
+    Version revisited = target == null ? null : versions.find(target.cid());
+    if (revisited != null
+        && !revisited.retained()
+        && (versions.pending() != null || !revisited.equals(versions.current()))) {
+      PinRequest request = services.store().request(revisited.request());
+      if (request != null) {
+        services.presetRequests().renew(request);
+      }
+    }
   }
 
   /// Detects a request that this server created while another server saw it rejected.

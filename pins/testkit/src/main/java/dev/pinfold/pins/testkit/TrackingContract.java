@@ -21,6 +21,8 @@ import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.RequestQuery;
 import dev.pinfold.pins.Submission;
 import dev.pinfold.pins.access.GatewayAccess;
+import dev.pinfold.pins.access.GatewayHost;
+import dev.pinfold.pins.egress.GatewaySettings;
 import dev.pinfold.pins.names.NameError;
 import dev.pinfold.pins.names.NamePath;
 import dev.pinfold.pins.names.NameRecords;
@@ -285,6 +287,56 @@ abstract class TrackingContract extends ContractSection {
   /// Lets the host pin nothing for a while, although it still unpins.
   private void stallFetches(boolean stalled) {
     fleet.host("p").fetching = !stalled;
+  }
+
+  /// Returns the root of a site that has the pin name of the tracked versions.
+  private @Nullable Cid site(TrackedName name) {
+    GatewaySettings settings = new GatewaySettings("a.test", name.path().toString(), false, 0, 0);
+    return GatewayHost.of(fleet.services, owner().number(), settings).site();
+  }
+
+  /// Publishes a version, and checks after each second that the site is the current version.
+  private void publishSite(TrackedName name, Cid cid) {
+    publish(cid);
+    until(
+        () -> {
+          Cid current = complete(name).stream().findFirst().orElse(null);
+          assertEquals(current, site(name));
+          return cid.equals(current);
+        });
+  }
+
+  @Test
+  void site_ofATrackedName_isAlwaysItsCurrentVersion() {
+    TrackedName name = track(KEY, 2);
+    List.of(A, B, A, B, C).forEach(cid -> publishSite(name, cid));
+
+    publishUnfinished(name, D);
+    assertEquals(C, site(name));
+    stallFetches(false);
+    publishSite(name, D);
+    names.change(name, old -> new TrackedName.Settings(old.interval(), 1, old.spec()));
+    awaitOnly(D);
+    publishUnfinished(name, A);
+    assertEquals(D, site(name));
+  }
+
+  @Test
+  void site_nameReturnsToAKeptVersion_overtakesAnUploadAndOutlastsTheTracking() {
+    TrackedName name = trackComplete(3, A, B);
+    PinSpec named = PinSpec.DEFAULT.toBuilder().name(name.path().toString()).build();
+    run(1);
+    fleet.services.pins().want(owner(), Wish.of(C, named, true));
+    until(() -> C.equals(site(name)));
+    publishUnfinished(name, D);
+    assertEquals(C, site(name));
+
+    publish(A);
+    awaitOnly(A, B, C);
+    assertEquals(A, site(name));
+    names.untrack(name, false);
+    until(() -> names.page(null, "", 10).isEmpty());
+    assertEquals(A, site(name));
   }
 
   @Test

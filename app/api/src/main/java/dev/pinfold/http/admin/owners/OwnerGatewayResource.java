@@ -207,7 +207,7 @@ public final class OwnerGatewayResource {
 
   private void answer(Exchange exchange, Owner owner) {
     GatewaySettings settings = gateways.of(owner.number());
-    Cid site = GatewayHost.of(services.store(), owner.number(), settings).site();
+    Cid site = GatewayHost.of(services, owner.number(), settings).site();
     long used =
         new EgressLedger(services.registry())
             .monthBytes(owner.number(), services.clock().instant());
