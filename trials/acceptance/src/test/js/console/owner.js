@@ -120,7 +120,7 @@ await check('a sharded directory is listed and sorted as a whole', async () => {
 })
 
 await check('content that the gateway does not serve is explained', async () => {
-  await tab.visit(`files?cid=${cidOf('not pinned')}`)
+  await tab.visit(`files?cid=${site}&path=missing`)
   await tab.sees(/The gateway did not serve this content.*404/)
 })
 
@@ -133,7 +133,8 @@ await check('restricted content is previewed with a link for its path alone', as
   // The browser resolves the subdomains of localhost, which Node.js may not.
   const statusOf = address => page.evaluate(address => fetch(address, { cache: 'no-store' }).then(response => response.status), address)
   await eventually('the upload is pinned', () => server.ask('GET', `pins/${secret.cid}`), pin => pin.status === 'pinned')
-  await eventually('the gateway restricts it', () => statusOf(secret.url), status => status === 401)
+  await eventually('the gateway restricts it', () => statusOf(secret.url.split('?')[0]), status => status === 401)
+  equal(await statusOf(secret.url), 200)
   await tab.visit(`files?cid=${secret.cid}`)
   await tab.follow('a.svg')
   equal(await pictureWidth(), 64)
@@ -142,8 +143,10 @@ await check('restricted content is previewed with a link for its path alone', as
   same([await statusOf(signed), await statusOf(signed.replace('a.svg', 'b.svg'))], [200, 403])
 
   const reader = await Tab.open(url, await server.token('alice', 'read'), { mayRequest: isGateway })
-  await reader.visit(`files?cid=${secret.cid}`)
-  await reader.sees('a read-only token cannot create the signed link')
+  await reader.visit(`pin?cid=${secret.cid}`)
+  equal(await statusOf(await reader.page.getByRole('link', { name: 'Open in gateway' }).getAttribute('href')), 200)
+  await reader.follow('Browse files')
+  await reader.sees('b.svg')
   await reader.context.close()
 })
 
@@ -153,6 +156,11 @@ await check('the overview shows storage, egress and health', async () => {
   await tab.sees('5 of 1,000 pins used.')
   match(await tab.card('Egress this month').locator('b').innerText(), /^[1-9][\d.]*\s[KM]iB$/)
   await tab.sees('Healthy', tab.card('Pin health'))
+  await server.ask('PATCH', 'owners/alice/gateway', { egress_bytes_max: 1 })
+  await tab.follow('Gateway')
+  await tab.sees('The monthly egress quota is used up.')
+  await server.ask('PATCH', 'owners/alice/gateway', { egress_bytes_max: 0 })
+  await tab.follow('Overview')
   await judgeWidths(tab, 'owner-overview')
 })
 

@@ -382,8 +382,8 @@ paths:
       tags: [owners]
       summary: Change an owner's gateway settings
       description: |-
-        Omitted fields keep their values. The host and the limits require an operator's token with the
-        permission `administer`. Removing the host also removes the site.
+        Omitted fields keep their values. The host, its aliases and the limits require an operator's token with the
+        permission `administer`. Removing the host also removes the aliases and the site.
       requestBody:
         required: true
         content:
@@ -393,6 +393,7 @@ paths:
               additionalProperties: false
               properties:
                 host: {type: [string, "null"]}
+                aliases: {type: [array, "null"], maxItems: 16, items: {type: string}, description: Replaces all aliases.}
                 site: {type: [string, "null"]}
                 access: {type: string, enum: [public, restricted]}
                 egress_bytes_max: {type: integer, minimum: 0}
@@ -413,6 +414,9 @@ paths:
       operationId: createSignedLink
       tags: [owners]
       summary: Create an expiring signed link to an owner's content on the gateway
+      description: |-
+        The link works only while the token that creates it is valid, and only from that token's networks.
+        `expires_at` in the response is never later than the token's expiry.
       requestBody:
         required: true
         content:
@@ -2609,6 +2613,37 @@ paths:
                     type: array
                     items:
                       $ref: "#/components/schemas/Event"
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/pins/{cid}/link:
+    parameters:
+      - $ref: "#/components/parameters/cid"
+    get:
+      operationId: getPinLink
+      tags: [pins]
+      summary: Get the gateway link with which the caller reads a pin
+      description: |-
+        An owner pays for its own link. An operator's link names the oldest owner with public access, or else the
+        oldest owner. A link to public content is permanent. A link to restricted content is signed for an hour,
+        and ends with the caller's token. All fields are null if the caller may not read the content, as for an
+        operator's read-only token and a restricted owner.
+      parameters:
+        - name: path
+          in: query
+          description: A path below the CID.
+          schema: {type: string, maxLength: 2048}
+      responses:
+        "200":
+          description: The link. It is not stored.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [url, path, expires_at]
+                properties:
+                  url: {type: [string, "null"], description: Null if the gateway's public URL is unknown.}
+                  path: {type: [string, "null"], description: The path and query on a common host name.}
+                  expires_at: {type: [string, "null"], format: date-time, description: Null if the link is not signed.}
         default:
           $ref: "#/components/responses/Problem"
   /v1/pins/{cid}/access:
@@ -5299,7 +5334,9 @@ components:
           file: {type: string, description: The name of the part. Empty for a wrapping directory.}
           url:
             type: [string, "null"]
-            description: A link to the content, or null without `ipfs.gateway-url`.
+            description: |-
+              A link to the content that names its owner as the payer, or null without `ipfs.gateway-url`. It can have a query.
+              For a restricted owner it is signed for an hour, unless the upload came through a signed URL.
     ContentBackupStatus:
       type: object
       required: [to, encrypted, keep_seconds, ready, writable, pins, bytes, objects, damaged_packs, backlog, alerts]
@@ -5528,10 +5565,12 @@ components:
       properties:
         owner: {type: string}
         host: {type: [string, "null"], description: The host name that serves only this owner's pins.}
-        site: {type: [string, "null"], description: The pin name whose newest version is served at the root of the host.}
+        aliases: {type: array, items: {type: string}, description: Further host names that serve the same pins and site.}
+        site: {type: [string, "null"], description: The pin name whose current version is served at the root of the host.}
         site_cid: {type: [string, "null"], description: The root that the site currently serves.}
         access: {type: string, enum: [public, restricted]}
         egress_bytes: {type: integer, description: Egress in the current UTC month.}
+        egress_quota: {type: string, enum: [ok, warning, exceeded], description: "`warning` from 80% of the quota."}
         egress_bytes_max: {type: integer, description: The egress quota per month. 0 means unlimited.}
         egress_bytes_per_second: {type: integer, description: The rate limit on each server. 0 means unlimited.}
     RequestsPerSecond:
@@ -6357,7 +6396,7 @@ components:
     WebhookEvents:
       type: array
       minItems: 1
-      items: {enum: [pin.pinned, pin.failed, pin.expired, pin.removed, pin.unavailable, pin.available, quota.exceeded]}
+      items: {enum: [pin.pinned, pin.failed, pin.expired, pin.removed, pin.unavailable, pin.available, quota.warning, quota.exceeded]}
     TrackedPinOptions:
       type: object
       description: |-

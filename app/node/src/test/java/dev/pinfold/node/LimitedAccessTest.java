@@ -118,7 +118,7 @@ class LimitedAccessTest {
     }
     send(403, server.pinningUri(), "GET /pins", office, "");
     send(200, server.pinningUri(), "GET /pins", office, "", FROM_OFFICE);
-    admin(403, "POST /v1/owners/alice/links", local, "{'path':'" + CID + "'}");
+    admin(403, "POST /v1/owners/alice/links", office, "{'path':'" + CID + "'}");
 
     String body = "{'label':'ops','right':'read','networks':['2001:db8::/32']}";
     String operator = bearer(admin(201, "POST /v1/tokens", OPERATOR, body));

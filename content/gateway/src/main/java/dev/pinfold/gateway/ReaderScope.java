@@ -49,9 +49,13 @@ record ReaderScope(Gateway gateway, ReaderRequest request, Grant grant) {
         : "/ipfs/";
   }
 
-  /// Returns the URL of a directory entry by its own CID, or null if the gateway would refuse it.
+  /// Returns the URL of a directory entry by its own CID, or null if the gateway would refuse it
+  /// or could bill it to another owner than the one that the reader's link names.
   @Nullable String urlByCid(Cid cid, FileName name) {
-    if (!gateway.settings.open() || request.host().owner() != 0 || grant.restricted()) {
+    if (!gateway.settings.open()
+        || request.host().owner() != 0
+        || grant.restricted()
+        || request.link() != null) {
       return null;
     }
     // Other gateways encode the name twice, and the conformance suite expects that.

@@ -4,6 +4,7 @@ import dev.pinfold.gateway.Conditions.Selection;
 import dev.pinfold.gateway.Representation.Kind;
 import dev.pinfold.gateway.dag.DagPath;
 import dev.pinfold.model.Cid;
+import dev.pinfold.pins.access.SignedLink;
 import java.time.Instant;
 import java.util.List;
 import java.util.StringJoiner;
@@ -130,7 +131,8 @@ final class ResponseHeaders {
   private static void addCaching(
       HttpFields.Mutable out, ReaderScope scope, Representation content) {
     ReaderRequest request = scope.request();
-    if (scope.grant().restricted() || request.link() != null) {
+    boolean signed = request.link() != null && SignedLink.unsignedOwner(request.link()) == 0;
+    if (scope.grant().restricted() || signed) {
       out.add(HttpHeader.CACHE_CONTROL, "private, no-store");
       out.add("Referrer-Policy", "no-referrer");
       return;

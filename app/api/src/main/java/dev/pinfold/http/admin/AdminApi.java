@@ -179,6 +179,7 @@ public final class AdminApi {
           .add("GET /v1/pins/{cid}", OWNER_READ, FOLLOWER, a -> a.pins::get)
           .add("GET /v1/pins/{cid}/events", OWNER_READ, FOLLOWER, a -> a.pins::events)
           .add("GET /v1/pins/{cid}/access", OWNER_READ, FOLLOWER, a -> a.pins::access)
+          .add("GET /v1/pins/{cid}/link", OWNER_READ, RETRY, a -> a.ownerGateway::offerLink)
           .add("POST /v1/pins/{cid}/recover", OWNER_PIN, ONCE, NONE, a -> a.pins::recover)
           .add("GET /v1/owners/{owner}/pins/{cid}", READ, FOLLOWER, a -> a.owned::get)
           .add("PUT /v1/owners/{owner}/pins/{cid}", PIN, OPERATION, kib(256), a -> a.owned::put)

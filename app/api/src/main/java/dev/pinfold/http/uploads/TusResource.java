@@ -187,7 +187,7 @@ final class TusResource {
               .text("expires_at", Rfc3339.format(record.expires()));
           switch (record.state()) {
             case UploadRecord.Complete(List<Root> roots) ->
-                links.writeRoots(roots, json.text("state", "complete"));
+                links.writeRoots(services, record.grant(), roots, json.text("state", "complete"));
             case UploadRecord.Failed(Failure failure) ->
                 UploadRecord.write(failure, json.text("state", "failed"));
             default -> json.text("state", "receiving");

@@ -1,5 +1,6 @@
 package dev.pinfold.http.uploads;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import dev.pinfold.base.access.TokenLimits;
 import dev.pinfold.http.auth.Principal;
 import dev.pinfold.http.auth.Right;
@@ -17,22 +18,35 @@ import org.jspecify.annotations.Nullable;
 /// @param token the hash of the creator's token; empty for credentials that are not stored
 /// @param query see [UploadSettings#parse]
 /// @param limits the limits of the creator's token
+/// @param readable whether the uploader may read the content, which a signed URL does not permit
 record UploadGrant(
     int owner,
     String caller,
     @Required boolean confined,
     @Required String token,
     String query,
-    TokenLimits limits) {
+    TokenLimits limits,
+    @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean readable) {
 
-  static UploadGrant of(Principal creator, Owner owner, String query) {
+  static UploadGrant of(Principal creator, Owner owner, String query, boolean readable) {
     String token = Objects.requireNonNullElse(creator.tokenHash(), "");
     return new UploadGrant(
-        owner.number(), creator.owner(), creator.confined(), token, query, creator.limits());
+        owner.number(),
+        creator.owner(),
+        creator.confined(),
+        token,
+        query,
+        creator.limits(),
+        readable);
   }
 
   Principal principal() {
     return new Principal(caller, Right.PIN, confined, null, token.isEmpty() ? null : token, limits);
+  }
+
+  /// Returns the principal for whom links to the content are signed, or null for none.
+  @Nullable Principal reader() {
+    return readable ? principal() : null;
   }
 
   UploadSettings settings() {

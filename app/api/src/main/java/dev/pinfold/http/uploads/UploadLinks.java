@@ -1,8 +1,10 @@
 package dev.pinfold.http.uploads;
 
 import dev.pinfold.http.Exchange;
+import dev.pinfold.http.admin.support.GatewayLinks;
 import dev.pinfold.http.cluster.UploadHandler.Root;
 import dev.pinfold.http.json.JsonWriter;
+import dev.pinfold.pins.service.Services;
 import java.net.URI;
 import java.util.List;
 import java.util.Map;
@@ -57,14 +59,18 @@ public record UploadLinks(@Nullable URI gateway, Map<String, Port> ports, boolea
   }
 
   /// Writes the field `roots`.
-  void writeRoots(List<Root> roots, JsonWriter json) {
-    String base = gatewayUrl();
+  void writeRoots(Services services, UploadGrant grant, List<Root> roots, JsonWriter json) {
+    GatewayLinks links = new GatewayLinks(services, gateway);
     json.beginArray("roots");
     for (Root root : roots) {
       json.beginObject()
           .text("cid", root.cid().toString())
           .text("file", root.file())
-          .text("url", base == null ? null : base + "/ipfs/" + root.cid())
+          .text(
+              "url",
+              gateway == null
+                  ? null
+                  : links.offer(grant.reader(), grant.owner(), root.cid(), List.of()).url())
           .endObject();
     }
     json.endArray();

@@ -16,6 +16,7 @@ import dev.pinfold.http.Routes;
 import dev.pinfold.http.admin.support.Members;
 import dev.pinfold.http.admin.support.Parameters;
 import dev.pinfold.http.admin.support.Scope;
+import dev.pinfold.http.auth.Principal;
 import dev.pinfold.http.cluster.RequestSource;
 import dev.pinfold.http.cluster.UploadHandler;
 import dev.pinfold.http.cluster.UploadHandler.Root;
@@ -108,11 +109,12 @@ public final class UploadsResource {
     long length = parameters.number("length", 0, 0, Long.MAX_VALUE);
     Owner owner = owner(exchange, parameters.text("owner"));
     handler.checkEnabled();
+    UploadGrant grant = UploadGrant.of(exchange.principal(), owner, query, true);
     if (isTus) {
       tus.create(
           exchange,
           owner.number() + "-" + UploadSecrets.random(),
-          UploadGrant.of(exchange.principal(), owner, query),
+          grant,
           Long.MAX_VALUE,
           "uploads/",
           () -> {});
@@ -120,6 +122,7 @@ public final class UploadsResource {
     }
     respond(
         exchange,
+        grant,
         handler.upload(
             new RequestSource(exchange, length),
             () -> {
@@ -131,13 +134,13 @@ public final class UploadsResource {
             settings.name()));
   }
 
-  private void respond(Exchange exchange, List<Root> roots) {
+  private void respond(Exchange exchange, UploadGrant grant, List<Root> roots) {
     exchange.answer(
         201,
         "application/json",
         Json.document(
             json -> {
-              links.writeRoots(roots, json.beginObject());
+              links.writeRoots(services, grant, roots, json.beginObject());
               json.endObject();
             }));
   }
@@ -171,14 +174,14 @@ public final class UploadsResource {
                 "tier");
     body.object().required("bytes_max");
     long bytesMax = body.number("bytes_max", 0, 1, resumable.lengthMax());
-    Instant expires = expiry(body);
+    Instant expires = expiry(body, exchange.principal());
     String query = query(body);
     Owner owner = owner(exchange, body.has("owner") ? body.required("owner", 64) : null);
     owner.checkMayWrite();
     UploadSettings.parse(query).check(services.pins(), handler, owner);
     String base = links.base(exchange);
     String secret =
-        urls.create(UploadGrant.of(exchange.principal(), owner, query), bytesMax, expires);
+        urls.create(UploadGrant.of(exchange.principal(), owner, query, false), bytesMax, expires);
     exchange.setHeader("Cache-Control", "no-store");
     exchange.answer(
         201,
@@ -191,7 +194,7 @@ public final class UploadsResource {
                     .endObject()));
   }
 
-  private Instant expiry(Members body) {
+  private Instant expiry(Members body, Principal caller) {
     Instant given = body.end("expires_at", "expires_in", services.clock());
     Instant now = services.clock().instant();
     Instant expires = given == null ? now.plus(URL_LIFETIME) : given;
@@ -201,7 +204,7 @@ public final class UploadsResource {
           Rfc3339.format(expires),
           "at most 24 hours from now");
     }
-    return expires.truncatedTo(ChronoUnit.SECONDS);
+    return owners.tokens().limitExpiry(caller.tokenHash(), expires).truncatedTo(ChronoUnit.SECONDS);
   }
 
   /// Converts the settings of a signed URL to the query of an upload.
@@ -247,6 +250,6 @@ public final class UploadsResource {
     SignedForm form = new SignedForm(exchange, url, services);
     List<Root> roots = exchange.principal().actor().call(() -> form.upload(handler));
     urls.remove(url.id());
-    respond(exchange, roots);
+    respond(exchange, url.grant(), roots);
   }
 }

@@ -3,6 +3,7 @@ package dev.pinfold.http.admin;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import dev.pinfold.http.auth.Principal;
 import dev.pinfold.http.auth.Right;
 import dev.pinfold.pins.egress.EgressBatch;
@@ -51,6 +52,8 @@ class OwnerGatewayTest {
             "'host':'a.test:80'",
             "'host':'127.0.0.1'",
             "'site':'blog'",
+            "'aliases':['files.test']",
+            "'host':'files.test','aliases':['a.test:80']",
             "'access':'private'",
             "'egress_bytes_max':-1",
             "'host':'files.test','egress_bytes_per_second':1")) {
@@ -72,6 +75,46 @@ class OwnerGatewayTest {
     server.pass(Duration.ofMinutes(1));
     server.departures.step();
     assertEquals(200, patch(ALICE, HOST).status());
+  }
+
+  private String hosts(String target, String body) {
+    JsonNode settings = patch(target, body).json();
+    return settings.path("host").asText() + " " + settings.path("aliases");
+  }
+
+  @Test
+  void change_aliases_areReservedAndReleasedLikeTheHost() {
+    assertEquals(
+        "a.test [\"b.test\",\"c.test\"]",
+        hosts(ALICE, "{'host':'a.test','aliases':['B.test','b.test','c.test']}"));
+    server.pass(Duration.ofHours(1));
+    assertEquals("host_in_use", patch(BOB, "{'host':'b.test'}").code());
+    assertEquals("host_in_use", patch(BOB, "{'host':'d.test','aliases':['a.test']}").code());
+
+    assertEquals("b.test [\"c.test\"]", hosts(ALICE, "{'host':'b.test'}"));
+    assertEquals("b.test [\"d.test\"]", hosts(ALICE, "{'aliases':['d.test']}"));
+    assertEquals("null []", hosts(ALICE, "{'host':null}"));
+    assertEquals(
+        200, patch(BOB, "{'host':'a.test','aliases':['b.test','c.test','d.test']}").status());
+  }
+
+  @Test
+  void offerLink_ofASharedPin_namesTheCallerOrAPublicOwner() {
+    String cid = TestServer.cid("shared");
+    server.beat("p", "one");
+    server.put("/v1/owners/alice/pins/" + cid, "{}");
+    server.put("/v1/owners/bob/pins/" + cid, "{}");
+    patch(ALICE, "{'access':'restricted'}");
+    String route = "/v1/pins/" + cid + "/link?path=";
+    String link = "/ipfs/" + cid + "/a%20b?access=";
+
+    assertEquals(
+        link + "owner-" + server.owners.require("bob").number(),
+        server.get(route + "a%20b").json().path("path").asText());
+    assertEquals(400, server.get(route + "a/..").status());
+    server.askAs(new Principal("alice", Right.PIN, true));
+    String own = server.get(route + "a%20b").json().path("path").asText();
+    assertTrue(own.startsWith(link + server.owners.require("alice").number() + "."), own);
   }
 
   @Test
@@ -125,6 +168,7 @@ class OwnerGatewayTest {
     for (Answer denied :
         List.of(
             patch(ALICE, HOST),
+            patch(ALICE, "{'aliases':[]}"),
             patch(ALICE, "{'egress_bytes_max':0}"),
             patch(BOB, "{}"),
             server.get(BOB),

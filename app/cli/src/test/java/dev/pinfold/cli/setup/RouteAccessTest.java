@@ -44,10 +44,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 class RouteAccessTest {
 
   /// Times, usage over time, request IDs of errors, and the commit numbers that all owners' writes
-  /// advance.
+  /// advance. A signed link contains its expiry time.
   private static final Pattern VOLATILE =
       Pattern.compile(
           "\\d{4}-\\d\\d-\\d\\dT[\\d:.]+Z|\"(request_id|instance)\":\"[^\"]*\""
+              + "|access=\\d+\\.[\\w.-]+"
               + "|\"(version|byte_hours|pin_hours|pin_days|mean_bytes)\":[\\d.E-]+");
 
   @TempDir Path directory;

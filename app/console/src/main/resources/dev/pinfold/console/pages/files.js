@@ -70,7 +70,7 @@ async function view (cid, segments) {
   if (!gateway) return noGateway()
   if (sharesOrigin(gateway)) throw new Problem(0, { code: 'gateway_same_origin' })
   if (!segments.every(isReachable)) throw new Problem(0, { code: 'invalid_path' })
-  const content = new Content(gateway, cid, segments)
+  const content = await Content.open(gateway, cid, segments)
   // Selects the blocks along the path, and then all shards of a directory or the first block of a file.
   const { bytes } = await content.read(LISTING_BYTES_MAX, { parameters: { format: 'car', 'dag-scope': 'entity', 'entity-bytes': '0:0' } })
   const node = resolve(bytes, segments)

@@ -4,7 +4,7 @@ import { html } from '../lit-html/lit-html.js'
 import { change, isOperator, path, session } from '../core/api.js'
 import { link } from '../core/place.js'
 import { size, t } from '../core/text.js'
-import { button, card, copyable, facts, heading, ownerLink, pinLink, quiet, stored, text, time } from '../parts/bits.js'
+import { button, card, copyable, egressNotice, facts, heading, ownerLink, pinLink, quiet, stored, text, time } from '../parts/bits.js'
 import { dialog, field, instant, localTime, tick } from '../parts/form.js'
 import { live } from '../parts/live.js'
 
@@ -27,11 +27,17 @@ const limitField = (name, label, value) => field(name, label, value || '', { typ
 
 const editLimits = settings => dialog(t('gateway.limits'), [
   field('host', t('gateway.host'), settings.host ?? ''),
+  field('aliases', t('gateway.aliases'), settings.aliases.join(', '), { hint: t('gateway.aliases.hint') }),
   limitField('max', t('egress.max'), settings.egress_bytes_max / GIB),
   limitField('rate', t('egress.rate'), settings.egress_bytes_per_second / MIB)
 ], {
   label: t('save'),
-  act: typed => save(settings, { host: typed.host.trim(), egress_bytes_max: Math.ceil(typed.max * GIB), egress_bytes_per_second: Math.ceil(typed.rate * MIB) })
+  act: typed => save(settings, {
+    host: typed.host.trim(),
+    aliases: typed.aliases.split(/[\s,]+/).filter(Boolean),
+    egress_bytes_max: Math.ceil(typed.max * GIB),
+    egress_bytes_per_second: Math.ceil(typed.rate * MIB)
+  })
 })
 
 async function createLink (owner) {
@@ -55,10 +61,12 @@ const revokeLinks = owner => dialog(t('links.revoke'), html`<p>${t('links.warnin
 })
 
 const view = settings => html`
+  ${egressNotice(settings)}
   ${card(t('gateway.settings'), facts([
     [t('owner'), ownerLink(settings.owner)],
     [t('gateway.access'), settings.access === 'restricted' ? t('gateway.restricted') : t('gateway.public')],
     [t('gateway.host'), text(settings.host ?? '–')],
+    [t('gateway.aliases'), text(settings.aliases.join(', ') || '–')],
     [t('gateway.site'), settings.site && (settings.site_cid ? pinLink({ cid: settings.site_cid, name: settings.site }) : t('gateway.site.missing', settings))],
     [t('egress.month'), stored({ bytes: settings.egress_bytes, bytes_max: settings.egress_bytes_max })],
     [t('egress.second'), settings.egress_bytes_per_second ? size(settings.egress_bytes_per_second) : t('quota.none')]

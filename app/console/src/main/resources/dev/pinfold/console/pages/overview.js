@@ -2,7 +2,7 @@ import { html } from '../lit-html/lit-html.js'
 import { isOperator, path, session } from '../core/api.js'
 import { link } from '../core/place.js'
 import { number, size, t, word } from '../core/text.js'
-import { badge, card, heading, next, ownerLink, peerLink, peerStatus, pinLink, quiet, reason, room, stored } from '../parts/bits.js'
+import { badge, card, egressNotice, heading, next, ownerLink, peerLink, peerStatus, pinLink, quiet, reason, room, stored } from '../parts/bits.js'
 import { live } from '../parts/live.js'
 import { plot } from '../parts/plot.js'
 import { alertList, FAILING, failures, HEALTHS, requestBadge, retryButton, retryingOf, statusTiles, tile, WAITING, workTable } from '../parts/summaries.js'
@@ -101,6 +101,7 @@ const bytesAllowance = (title, href, used, most) => allowance(title, href, size,
 
 const account = ([owner, retrying, gateway]) => html`
   ${owner.suspended ? html`<p class="notice">${t('problem.owner_suspended')}</p>` : ''}
+  ${egressNotice(gateway)}
   ${owner.requests.total ? '' : card(t('start'), quiet(t('start.about')),
     html`<a class="button" href=${link('connect')}>${t('connect.how')}</a><a class="button primary" href=${link('upload')}>${t('upload.files')}</a>`)}
   <div class="columns">

@@ -84,7 +84,7 @@ const eventTable = ({ events }) => table(events, [
 ])
 
 export default ({ cid }) => html`
-  ${heading(t('pin'), live('uploads', ({ gateway_url: url }) => url ? gatewayLink(`${url}/${path`ipfs/${cid}`}`) : '', { seconds: 300 }),
+  ${heading(t('pin'), live(path`pins/${cid}/link`, ({ url }) => url ? gatewayLink(url) : '', { seconds: 60, absent: html`` }),
     html`<a class="button" href=${link('files', { cid })}>${t('files.browse')}</a>`)}
   ${copyable(cid)}
   ${live(path`pins/${cid}`, view, { absent: quiet(t('problem.not_pinned')) })}

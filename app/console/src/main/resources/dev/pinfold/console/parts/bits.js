@@ -67,6 +67,10 @@ export const stored = ({ bytes, bytes_max: max }) => max
   ? html`<progress aria-label=${t('used')} max=${max} value=${bytes}></progress> ${t('part.of', { part: size(bytes), whole: size(max) })}`
   : size(bytes)
 
+/** Warns an owner who is near or at the egress quota. */
+export const egressNotice = ({ egress_quota: level }) =>
+  level === 'exceeded' ? html`<p class="notice">${t('egress.exceeded')}</p>` : level === 'warning' ? html`<p class="notice">${t('egress.warning')}</p>` : ''
+
 /** Renders a link to content on the IPFS gateway, unless that content would run in the console's origin. */
 export const gatewayLink = url => sharesOrigin(url) ? '' : html`<a href=${url} target="_blank" rel="noopener noreferrer">${t('gateway.open')}</a>`
 

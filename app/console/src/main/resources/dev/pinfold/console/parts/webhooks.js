@@ -6,7 +6,7 @@ import { t, word } from '../core/text.js'
 import { badge, copyable, reason } from './bits.js'
 import { dialog, field, tick } from './form.js'
 
-const EVENTS = ['pin.pinned', 'pin.failed', 'pin.expired', 'pin.removed', 'pin.unavailable', 'pin.available', 'quota.exceeded']
+const EVENTS = ['pin.pinned', 'pin.failed', 'pin.expired', 'pin.removed', 'pin.unavailable', 'pin.available', 'quota.warning', 'quota.exceeded']
 
 export const targetOf = ({ owner, id }) => path`owners/${owner}/webhooks/${id}`
 

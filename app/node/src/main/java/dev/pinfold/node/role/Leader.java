@@ -24,6 +24,7 @@ import dev.pinfold.node.part.Part;
 import dev.pinfold.node.store.Backends;
 import dev.pinfold.node.store.HotRanges;
 import dev.pinfold.node.store.Store;
+import dev.pinfold.pins.egress.EgressWarnings;
 import dev.pinfold.pins.health.HealthMonitor;
 import dev.pinfold.pins.jobs.Jobs;
 import dev.pinfold.pins.service.Housekeeping;
@@ -144,6 +145,15 @@ public record Leader(
     UsageLedger ledger = new UsageLedger(services);
     closing.add("usage ledger", ledger.start());
     running.add(new Part.Running(Router.EMPTY, () -> Alert.all("usage", "", ledger.alerts())));
+    EgressWarnings egress = new EgressWarnings(services.registry());
+    running.add(
+        new Part.Running(
+            Router.EMPTY,
+            () ->
+                Alert.all(
+                    "usage",
+                    "",
+                    egress.alerts(services.clock().instant(), services.owners()::nameOf))));
     closing.add("metrics", metrics.offer(new UsageMetrics(services, ledger)));
     closing.add(
         "metrics", metrics.offer(new ClassMetrics(services.peers(), services.classAlerts())));

@@ -70,6 +70,7 @@ public record WebhooksPart(@Nullable OtherServers members) implements Part {
     Webhooks webhooks = new Webhooks(services, stores, transport, keys);
     services.departures().onRemoval(webhooks::removeAll);
     services.quotaEvents().listen(webhooks::quotaExceeded);
+    services.quotaEvents().listenToEgress(webhooks::warnAboutEgress);
     return new Running(
         WebhooksResource.ROUTES.bind(
             new WebhooksResource(webhooks, services.owners(), context.audit())),

@@ -33,7 +33,7 @@ final class TestGateway implements AutoCloseable {
         .forEach(api -> all.put(api + ".listen", "127.0.0.1:0"));
     all.put("data", directory.resolve("data").toString());
     all.put("denylist.files", "[" + denylist + "]");
-    all.put("replication.min", "2");
+    all.putIfAbsent("replication.min", "2");
     all.put("replication.max", "2");
     server = Server.start(NodeConfig.read(null, Map.of(), all), instantPeers);
     client.setFollowRedirects(false);

@@ -11,13 +11,22 @@ public enum EventType {
   REMOVED("pin.removed"),
   UNAVAILABLE("pin.unavailable"),
   AVAILABLE("pin.available"),
+  QUOTA_WARNING("quota.warning"),
   QUOTA_EXCEEDED("quota.exceeded"),
   TEST("webhook.test"),
   EVENTS_MISSED("webhook.events_missed");
 
   /// The names of the types that a webhook can subscribe to. It always receives the other types.
   public static final List<String> SELECTABLE =
-      Stream.of(PINNED, FAILED, EXPIRED, REMOVED, UNAVAILABLE, AVAILABLE, QUOTA_EXCEEDED)
+      Stream.of(
+              PINNED,
+              FAILED,
+              EXPIRED,
+              REMOVED,
+              UNAVAILABLE,
+              AVAILABLE,
+              QUOTA_WARNING,
+              QUOTA_EXCEEDED)
           .map(EventType::word)
           .toList();
 

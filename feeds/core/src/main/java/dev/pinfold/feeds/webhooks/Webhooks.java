@@ -8,6 +8,7 @@ import dev.pinfold.base.Seldom;
 import dev.pinfold.feeds.webhooks.Subscriptions.Owned;
 import dev.pinfold.pins.MovablePinStore;
 import dev.pinfold.pins.Registry;
+import dev.pinfold.pins.egress.EgressWarnings;
 import dev.pinfold.pins.service.Owner;
 import dev.pinfold.pins.service.RestoreMark;
 import dev.pinfold.pins.service.Services;
@@ -267,19 +268,8 @@ public final class Webhooks {
       for (Webhook webhook : of(owner)) {
         String key = webhook.id() + " " + resource + " " + allowed;
         if (webhook.wants(EventType.QUOTA_EXCEEDED) && !quotasReported.containsKey(key)) {
-          long now = clock.millis();
-          send(
-              webhook,
-              Message.of(
-                  webhook,
-                  EventType.QUOTA_EXCEEDED,
-                  key + " " + now / QUOTA_INTERVAL.toMillis(),
-                  now,
-                  json -> {
-                    json.writeStringField("resource", resource);
-                    json.writeNumberField("used", used);
-                    json.writeNumberField("allowed", allowed);
-                  }));
+          String event = key + " " + clock.millis() / QUOTA_INTERVAL.toMillis();
+          sendQuota(webhook, EventType.QUOTA_EXCEEDED, event, resource, used, allowed);
           quotasReported.put(key, true);
         }
       }
@@ -287,5 +277,35 @@ public final class Webhooks {
       seldom.say(
           "quota", more -> LOG.log(Logger.Level.WARNING, "cannot queue a quota event" + more, e));
     }
+  }
+
+  /// Queues the event for an egress warning. A repeated warning has the same message ID.
+  public void warnAboutEgress(Owner owner, EgressWarnings.Warning warning) {
+    EventType type =
+        warning.level() == EgressWarnings.Level.EXCEEDED
+            ? EventType.QUOTA_EXCEEDED
+            : EventType.QUOTA_WARNING;
+    String event = "egress " + warning.month() + " " + warning.allowed();
+    for (Webhook webhook : of(owner)) {
+      if (webhook.wants(type)) {
+        sendQuota(webhook, type, event, "egress", warning.used(), warning.allowed());
+      }
+    }
+  }
+
+  private void sendQuota(
+      Webhook webhook, EventType type, String event, String resource, long used, long allowed) {
+    send(
+        webhook,
+        Message.of(
+            webhook,
+            type,
+            event,
+            clock.millis(),
+            json -> {
+              json.writeStringField("resource", resource);
+              json.writeNumberField("used", used);
+              json.writeNumberField("allowed", allowed);
+            }));
   }
 }

@@ -28,10 +28,10 @@ import org.jspecify.annotations.Nullable;
 
 /// Decides whether a reader may have a root, and which owner pays.
 ///
-/// The candidates are the owners who keep the root; on an owner's host name, only that owner. If
-/// the reader has a candidate's token or link, that owner pays. Otherwise the first unrestricted
-/// candidate within its limits pays. One owner's restriction or quota therefore never blocks
-/// content that another owner publishes.
+/// The candidates are the owners who keep the root; on an owner's host name or through an owner's
+/// link, only that owner. If the reader has a candidate's token or signed link, that owner pays.
+/// Otherwise the first unrestricted candidate within its limits pays. One owner's restriction or
+/// quota therefore never blocks content that another owner publishes.
 ///
 /// Thread-safe. Calls may block.
 public final class GatewayAccess {
@@ -133,25 +133,35 @@ public final class GatewayAccess {
       return new Grant(found.pins(), 0, false, false, 0);
     }
     SignedLink signed = link == null ? null : SignedLink.parse(link);
+    int unsigned = SignedLink.unsignedOwner(link);
+    int named = namedOwner(host, signed == null ? unsigned : signed.owner());
     List<Claim> candidates =
-        host.owner() == 0
+        named == 0
             ? found.claims()
-            : found.claims().stream().filter(claim -> claim.owner() == host.owner()).toList();
+            : found.claims().stream().filter(claim -> claim.owner() == named).toList();
     for (Claim claim : candidates) {
       if (claim.owner() == tokenOwner
           || (signed != null
               && signed.owner() == claim.owner()
-              && signed.permits(account(claim.owner()).linkKey(), root, path, clock.instant()))) {
+              && signed.permits(
+                  account(claim.owner()).linkKey(),
+                  root,
+                  path,
+                  clock.instant(),
+                  hash -> isUsable(hash, reachable)))) {
         return charge(found, claim, account(claim.owner()));
       }
     }
     AccessDecision overLimit = null;
-    Reason reason = Reason.NOT_PINNED;
+    boolean foreignLink = signed != null && named != host.owner() && !found.claims().isEmpty();
+    Reason reason = foreignLink ? Reason.CREDENTIALS_INVALID : Reason.NOT_PINNED;
     for (Claim claim : candidates) {
       Account account = account(claim.owner());
       if (account.settings().restricted()) {
         reason =
-            token == null && link == null ? Reason.CREDENTIALS_MISSING : Reason.CREDENTIALS_INVALID;
+            token == null && (link == null || unsigned != 0)
+                ? Reason.CREDENTIALS_MISSING
+                : Reason.CREDENTIALS_INVALID;
       } else if (!account.removed()) {
         AccessDecision decision = charge(found, claim, account);
         if (decision instanceof Grant) {
@@ -161,6 +171,22 @@ public final class GatewayAccess {
       }
     }
     return overLimit != null ? overLimit : new Refusal(reason, Duration.ZERO);
+  }
+
+  /// Returns the only owner who may pay for a request, or 0. The link of a removed owner names
+  /// nobody, so it still leads to public content after a hand-over.
+  private int namedOwner(GatewayHost host, int linkOwner) {
+    return host.owner() != 0 || linkOwner == 0 || account(linkOwner).removed()
+        ? host.owner()
+        : linkOwner;
+  }
+
+  private boolean isUsable(String tokenHash, Predicate<TokenLimits> reachable) {
+    return store.read(
+        services -> {
+          Token token = services.owners().tokens().holding(tokenHash);
+          return token != null && reachable.test(TokenLimits.of(token.right()));
+        });
   }
 
   /// Returns whether a grant extends to a CID along the request's path, other than the root. A
@@ -181,6 +207,11 @@ public final class GatewayAccess {
   /// Returns whether an owner requests or retains a root, in either CID version.
   public static boolean isKeptBy(PinStore store, Cid root, int owner) {
     return RootPins.of(store, root).isKeptBy(owner);
+  }
+
+  /// Returns the owners who request or retain a root, in the order in which they pay.
+  public static List<Integer> keepers(PinStore store, Cid root) {
+    return RootPins.of(store, root).claims().stream().map(Claim::owner).toList();
   }
 
   private AccessDecision charge(RootPins root, Claim claim, Account account) {

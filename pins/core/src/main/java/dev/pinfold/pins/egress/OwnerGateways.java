@@ -10,8 +10,10 @@ import dev.pinfold.pins.records.RecordTable;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.UnaryOperator;
@@ -79,7 +81,8 @@ public final class OwnerGateways {
     update(
         owner,
         old ->
-            new GatewaySettings(old.host(), old.site(), true, old.bytesMax(), old.bytesPerSecond()),
+            new GatewaySettings(
+                old.host(), old.aliases(), old.site(), true, old.bytesMax(), old.bytesPerSecond()),
         random);
   }
 
@@ -88,7 +91,7 @@ public final class OwnerGateways {
     int owner = isHost(host) ? HOSTS.getOrDefault(registry, host).owner() : 0;
     // An older version leaves the settings of an owner that it removes.
     return owner != 0
-            && of(owner).host().equals(host)
+            && of(owner).hosts().contains(host)
             && RecordKind.FORMER_OWNERS.get(registry, Integer.toString(owner)) == null
         ? owner
         : 0;
@@ -105,15 +108,27 @@ public final class OwnerGateways {
   public GatewaySettings change(
       int owner, UnaryOperator<GatewaySettings> change, Instant now, SecureRandom random) {
     GatewaySettings before = of(owner);
-    String host = change.apply(before).host();
-    if (!host.isEmpty() && !host.equals(before.host())) {
-      reserve(host, owner, now);
+    List<String> reserved = new ArrayList<>(before.hosts());
+    try {
+      for (String host : change.apply(before).hosts()) {
+        if (!reserved.contains(host)) {
+          reserve(host, owner, now);
+          reserved.add(host);
+        }
+      }
+    } catch (ProblemException e) {
+      releaseUnused(reserved, of(owner), owner);
+      throw e;
     }
     GatewaySettings after = update(owner, change, random);
-    if (!after.host().equals(before.host())) {
-      release(before.host(), owner);
-    }
+    releaseUnused(reserved, after, owner);
     return after;
+  }
+
+  private void releaseUnused(List<String> hosts, GatewaySettings settings, int owner) {
+    hosts.stream()
+        .filter(host -> !settings.hosts().contains(host))
+        .forEach(host -> release(host, owner));
   }
 
   /// Replaces the link key, which invalidates all of the owner's signed links.
@@ -124,7 +139,8 @@ public final class OwnerGateways {
 
   /// Deletes the settings of a removed owner.
   public void remove(int owner) {
-    release(of(owner).host(), owner);
+    of(owner).hosts().forEach(host -> release(host, owner));
+    new EgressWarnings(registry).remove(owner);
     SETTINGS.remove(registry, Integer.toString(owner));
   }
 
@@ -159,9 +175,7 @@ public final class OwnerGateways {
   }
 
   private void release(String host, int owner) {
-    if (!host.isEmpty()) {
-      HOSTS.update(registry, host, old -> old == null || old.owner() == owner ? null : old);
-    }
+    HOSTS.update(registry, host, old -> old == null || old.owner() == owner ? null : old);
   }
 
   private static String newKey(SecureRandom random) {

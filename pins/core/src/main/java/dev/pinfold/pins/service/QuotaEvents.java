@@ -1,5 +1,8 @@
 package dev.pinfold.pins.service;
 
+import dev.pinfold.pins.egress.EgressWarnings;
+import java.util.function.BiConsumer;
+
 /// Passes exceeded quotas to a listener, such as the server's webhooks. Thread-safe.
 public final class QuotaEvents {
 
@@ -12,7 +15,19 @@ public final class QuotaEvents {
 
   private volatile Listener listener = (_, _, _, _) -> {};
 
+  private volatile BiConsumer<Owner, EgressWarnings.Warning> egressListener = (_, _) -> {};
+
   QuotaEvents() {}
+
+  /// Replaces the listener for egress warnings. If it throws, the warning is repeated.
+  public void listenToEgress(BiConsumer<Owner, EgressWarnings.Warning> next) {
+    egressListener = next;
+  }
+
+  /// Reports that an owner is near or at its egress quota.
+  public void report(Owner owner, EgressWarnings.Warning warning) {
+    egressListener.accept(owner, warning);
+  }
 
   /// Replaces the listener.
   public void listen(Listener next) {

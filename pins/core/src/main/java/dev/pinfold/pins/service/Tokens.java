@@ -271,6 +271,16 @@ public final class Tokens {
     return owner == null || owner.leaving() ? null : token;
   }
 
+  /// Returns the expiry of a credential that a token creates: `wanted`, unless the token expires
+  /// earlier.
+  ///
+  /// @param hash the token's hash; null for credentials that are not stored
+  public Instant limitExpiry(@Nullable String hash, Instant wanted) {
+    Token token = hash == null ? null : stored(hash);
+    Instant latest = token == null ? null : token.expires();
+    return latest != null && latest.isBefore(wanted) ? latest : wanted;
+  }
+
   private static String subject(String hash) {
     return "token-" + hash;
   }

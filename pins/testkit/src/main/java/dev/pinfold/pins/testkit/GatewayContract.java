@@ -26,6 +26,7 @@ import dev.pinfold.pins.egress.AccessCleanup;
 import dev.pinfold.pins.egress.AccessCounts;
 import dev.pinfold.pins.egress.Egress;
 import dev.pinfold.pins.egress.EgressLedger;
+import dev.pinfold.pins.egress.EgressWarnings;
 import dev.pinfold.pins.egress.GatewaySettings;
 import dev.pinfold.pins.egress.OwnerGateways;
 import dev.pinfold.pins.rules.OverQuota;
@@ -45,8 +46,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -261,7 +264,8 @@ abstract class GatewayContract extends ContractSection {
     pinned(ALICE, B);
     set(ALICE, RESTRICTED);
     SignedLink link =
-        SignedLink.sign(gateways.linkKey(ALICE), ALICE, A, List.of("d"), START.plusSeconds(60));
+        SignedLink.sign(
+            gateways.linkKey(ALICE), ALICE, A, List.of("d"), START.plusSeconds(60), null);
     Function<String, Object> open = text -> outcome("", A, null, text, "d", "file");
     assertEquals(ALICE, open.apply(link.text()));
     List<Object> rejected =
@@ -270,8 +274,9 @@ abstract class GatewayContract extends ContractSection {
                 outcome("", A, null, link.text()),
                 outcome("", A, null, link.text(), "d2"),
                 outcome("", B, null, link.text(), "d"),
-                open.apply(new SignedLink(ALICE, link.expires() + 1, 1, link.signature()).text()),
-                open.apply(new SignedLink(ALICE, link.expires(), 0, link.signature()).text()),
+                open.apply(
+                    new SignedLink(ALICE, link.expires() + 1, 1, link.signature(), null).text()),
+                open.apply(new SignedLink(ALICE, link.expires(), 0, link.signature(), null).text()),
                 open.apply("999999999" + link.text()),
                 open.apply("")));
     clock.advance(Duration.ofMinutes(1));
@@ -280,6 +285,133 @@ abstract class GatewayContract extends ContractSection {
     gateways.revokeLinks(ALICE, random);
     rejected.add(open.apply(link.text()));
     rejected.forEach(outcome -> assertEquals(Reason.CREDENTIALS_INVALID, outcome));
+  }
+
+  private String link(int owner, Cid root, @Nullable String tokenHash) {
+    return SignedLink.sign(
+            gateways.linkKey(owner), owner, root, List.of(), START.plusSeconds(60), tokenHash)
+        .text();
+  }
+
+  @Test
+  void admit_linkOfRelease100_worksUntilItExpires() {
+    Cid root = Cid.parse("bafkreigh2akiscaildcqabsyg3dfr6chu3fgpregiymsck7e7aqa4s52zy");
+    pinned(ALICE, root);
+    OwnerGateways.SETTINGS.put(
+        registry, "" + ALICE, new OwnerGateways.Stored(RESTRICTED, "ab".repeat(32)));
+    String link = "1.1772400000.1.HpVN13HRATEAbMF42Pv_FtD3SngL1kyyeNtT7cLGYEU";
+
+    assertEquals(ALICE, outcome("", root, null, link, "d"));
+    clock.advance(Duration.ofDays(1));
+    assertEquals(Reason.CREDENTIALS_INVALID, outcome("", root, null, link, "d"));
+  }
+
+  @Test
+  void admit_linkOfAToken_needsThatTokenAndItsNetworks() {
+    pinned(ALICE, A);
+    set(ALICE, RESTRICTED);
+    Tokens tokens = services.owners().tokens();
+    String hash = tokens.issue("alice", "", null, null).token().hash();
+    String link = link(ALICE, A, hash);
+    String expiring =
+        link(ALICE, A, tokens.issue("alice", "", null, START.plusSeconds(30)).token().hash());
+    String limited =
+        link(ALICE, A, tokens.issue("alice", "", "pin;networks=192.0.2.0/24", null).token().hash());
+    assertEquals(ALICE, outcome("", A, null, link));
+    assertEquals(ALICE, outcome("", A, null, expiring));
+    InetAddress inside = InetAddress.ofLiteral("192.0.2.9");
+    assertTrue(
+        access.admit(
+                GatewayHost.COMMON, A, List.of(), null, limited, limits -> limits.allows(inside))
+            instanceof Grant);
+
+    tokens.revoke(hash);
+    String stripped = link.substring(0, link.lastIndexOf('.'));
+    String swapped = stripped + expiring.substring(expiring.lastIndexOf('.'));
+    for (String rejected : List.of(link, stripped, swapped, limited)) {
+      assertEquals(Reason.CREDENTIALS_INVALID, outcome("", A, null, rejected), rejected);
+    }
+    clock.advance(Duration.ofSeconds(30));
+    assertEquals(Reason.CREDENTIALS_INVALID, outcome("", A, null, expiring));
+  }
+
+  @Test
+  void admit_linkToASharedCid_neverChargesAnotherOwner() {
+    pinned(ALICE, A);
+    PinRequest request = pinned(BOB, A);
+    set(BOB, new GatewaySettings("", "", false, 10, 0));
+    String unsigned = SignedLink.unsigned(BOB);
+    String signed = link(BOB, A, null);
+    Supplier<List<Object>> outcomes =
+        () -> List.of(outcome("", A, null, unsigned), outcome("", A, null, signed));
+    assertEquals(List.of(BOB, BOB), outcomes.get());
+    clock.advance(Duration.ofMinutes(1));
+    assertEquals(List.of(BOB, BOB), outcomes.get());
+
+    meter.sent((Grant) access.admit(GatewayHost.COMMON, A, List.of(), null, unsigned), 10);
+    assertEquals(List.of(Reason.QUOTA_EXCEEDED, Reason.QUOTA_EXCEEDED), outcomes.get());
+    set(BOB, RESTRICTED);
+    assertEquals(List.of(Reason.CREDENTIALS_MISSING, Reason.CREDENTIALS_INVALID), outcomes.get());
+    unpin(request);
+    assertEquals(List.of(Reason.NOT_PINNED, Reason.CREDENTIALS_INVALID), outcomes.get());
+    assertEquals(ALICE, anonymous(A));
+  }
+
+  @Test
+  void admit_linkOfAnOwnerWhoHasHandedOver_chargesTheSuccessor() {
+    pinned(ALICE, A);
+    services.departures().handOver("alice", "bob");
+    for (int i = 0; i < 5; i++) {
+      services.departures().step();
+      clock.advance(Duration.ofMinutes(1));
+    }
+
+    assertEquals(BOB, outcome("", A, null, SignedLink.unsigned(ALICE)));
+  }
+
+  @Test
+  void flush_nearAndAtTheQuota_warnsOncePerLevelAndMonth() {
+    pinned(ALICE, A);
+    set(ALICE, new GatewaySettings("", "", false, 100, 0));
+    List<String> sent = new ArrayList<>();
+    services
+        .quotaEvents()
+        .listenToEgress(
+            (_, _) -> {
+              throw new IllegalStateException("the warning is lost");
+            });
+    Supplier<Set<String>> alerts =
+        () ->
+            new EgressWarnings(registry)
+                .alerts(clock.instant(), services.owners()::nameOf)
+                .keySet();
+    read(A, 79);
+    meter.flush();
+    assertEquals(Set.of(), alerts.get());
+    read(A, 1);
+    assertThrows(IllegalStateException.class, meter::flush);
+    services
+        .quotaEvents()
+        .listenToEgress(
+            (owner, warning) ->
+                sent.add(owner.name() + " " + warning.level() + " " + warning.used()));
+    meter.flush();
+    read(A, 19);
+    meter.flush();
+    assertEquals(Set.of("egress_quota_warning"), alerts.get());
+    Grant download = read(A, 1);
+    meter.flush();
+    meter.sent(download, 5);
+    meter.flush();
+    assertEquals(Set.of("egress_quota_exceeded"), alerts.get());
+
+    pass(Duration.ofDays(31));
+    assertEquals(Set.of(), alerts.get());
+    read(A, 90);
+    meter.flush();
+    assertEquals(List.of("alice WARNING 80", "alice EXCEEDED 100", "alice WARNING 90"), sent);
+    gateways.remove(ALICE);
+    assertEquals(Set.of(), alerts.get());
   }
 
   @Test

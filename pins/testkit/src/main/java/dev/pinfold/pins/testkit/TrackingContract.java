@@ -302,7 +302,7 @@ abstract class TrackingContract extends ContractSection {
         () -> {
           Cid current = complete(name).stream().findFirst().orElse(null);
           assertEquals(current, site(name));
-          return cid.equals(current);
+          return Objects.equals(cid, current);
         });
   }
 
@@ -327,7 +327,7 @@ abstract class TrackingContract extends ContractSection {
     PinSpec named = PinSpec.DEFAULT.toBuilder().name(name.path().toString()).build();
     run(1);
     fleet.services.pins().want(owner(), Wish.of(C, named, true));
-    until(() -> C.equals(site(name)));
+    until(() -> Objects.equals(C, site(name)));
     publishUnfinished(name, D);
     assertEquals(C, site(name));
 

@@ -133,7 +133,8 @@ class ByteQuotaTest {
               "--cid-version=1",
               directory.resolve("my site").toString()),
           root);
-      assertTrue(line.endsWith("  https://gateway.example/ipfs/" + root), line);
+      assertTrue(
+          line.matches(".*  https://gateway.example/ipfs/" + root + "\\?access=owner-\\d+"), line);
       String inCar = origin.add(bytes(100_000), "--cid-version=1");
       Path car =
           Files.write(directory.resolve("a.car"), origin.pipe(new byte[0], "dag", "export", inCar));

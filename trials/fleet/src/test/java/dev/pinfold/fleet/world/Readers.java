@@ -9,11 +9,13 @@ import dev.pinfold.pins.access.EgressRecorder;
 import dev.pinfold.pins.access.GatewayAccess;
 import dev.pinfold.pins.access.GatewayHost;
 import dev.pinfold.pins.access.ServicesReader;
+import dev.pinfold.pins.access.SignedLink;
 import dev.pinfold.pins.egress.AccessCleanup;
 import dev.pinfold.pins.egress.Egress;
 import dev.pinfold.pins.egress.EgressBatch;
 import dev.pinfold.pins.egress.EgressLedger;
 import dev.pinfold.pins.records.RecordKind;
+import dev.pinfold.pins.service.Owner;
 import dev.pinfold.pins.service.Services;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -111,7 +113,8 @@ final class Readers {
     Member member = members.get(index);
     List<Clients.Accepted> requests = world.clients.requests();
     if (!requests.isEmpty()) {
-      read(member, requests.get(random.nextInt(requests.size())).root());
+      int chosen = random.nextInt(requests.size());
+      read(member, requests.get(chosen), chosen % 2 == 1);
     }
     int event = random.nextInt(16);
     if (event == 0) {
@@ -124,12 +127,17 @@ final class Readers {
     }
   }
 
-  private void read(Member member, Block root) {
-    if (access.admit(GatewayHost.COMMON, root.cid(), List.of(), null, null)
+  /// @param linked whether the reader follows the link of the request's owner
+  private void read(Member member, Clients.Accepted request, boolean linked) {
+    Block root = request.root();
+    Owner owner = linked ? services().owners().find(request.owner()) : null;
+    String link = owner == null ? null : SignedLink.unsigned(owner.number());
+    if (access.admit(GatewayHost.COMMON, root.cid(), List.of(), null, link)
         instanceof AccessDecision.Grant grant) {
       member.meter.served(grant);
       member.meter.sent(grant, root.dagBytes());
-      member.unsent.merge(grant.payer(), root.dagBytes(), Long::sum);
+      member.unsent.merge(
+          owner == null ? grant.payer() : owner.number(), root.dagBytes(), Long::sum);
     }
   }
 

@@ -1,22 +1,23 @@
 package dev.pinfold.http.admin.owners;
 
 import dev.pinfold.base.ErrorCodes;
-import dev.pinfold.base.PathSegment;
 import dev.pinfold.http.Exchange;
 import dev.pinfold.http.admin.support.Audit;
+import dev.pinfold.http.admin.support.GatewayLinks;
 import dev.pinfold.http.admin.support.Members;
 import dev.pinfold.http.admin.support.Parameters;
+import dev.pinfold.http.admin.support.PinJson;
 import dev.pinfold.http.admin.support.Scope;
 import dev.pinfold.http.auth.Principal;
 import dev.pinfold.http.auth.Right;
 import dev.pinfold.http.error.Failure;
 import dev.pinfold.http.json.Json;
 import dev.pinfold.model.Cid;
-import dev.pinfold.model.Rfc3339;
+import dev.pinfold.pins.access.EgressRecorder;
 import dev.pinfold.pins.access.GatewayAccess;
 import dev.pinfold.pins.access.GatewayHost;
-import dev.pinfold.pins.access.SignedLink;
 import dev.pinfold.pins.egress.EgressLedger;
+import dev.pinfold.pins.egress.EgressWarnings;
 import dev.pinfold.pins.egress.GatewaySettings;
 import dev.pinfold.pins.egress.OwnerGateways;
 import dev.pinfold.pins.service.AuditEvent;
@@ -24,13 +25,11 @@ import dev.pinfold.pins.service.Owner;
 import dev.pinfold.pins.service.Services;
 import java.net.URI;
 import java.security.SecureRandom;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
-import java.util.function.UnaryOperator;
-import java.util.stream.Collectors;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -42,11 +41,11 @@ public final class OwnerGatewayResource {
   private static final long RATE_MIN = 64 << 10;
 
   private static final int TEXT_CHARS_MAX = 2_048;
-  private static final Duration LINK_LIFETIME = Duration.ofHours(1);
+  private static final int ALIASES_MAX = 16;
 
   private final Services services;
   private final OwnerGateways gateways;
-  private final @Nullable URI base;
+  private final GatewayLinks links;
   private final Audit audit;
   private final SecureRandom random = new SecureRandom();
 
@@ -54,7 +53,7 @@ public final class OwnerGatewayResource {
   public OwnerGatewayResource(Services services, @Nullable URI base, Audit audit) {
     this.services = services;
     this.gateways = new OwnerGateways(services.registry());
-    this.base = base;
+    this.links = new GatewayLinks(services, base);
     this.audit = audit;
   }
 
@@ -67,10 +66,11 @@ public final class OwnerGatewayResource {
     Owner owner = writable(exchange);
     Members body =
         Members.body(exchange)
-            .only("host", "site", "access", "egress_bytes_max", "egress_bytes_per_second");
+            .only(
+                "host", "aliases", "site", "access", "egress_bytes_max", "egress_bytes_per_second");
     Principal caller = exchange.principal();
     if ((caller.confined() || caller.right() != Right.ADMINISTER)
-        && Stream.of("host", "egress_bytes_max", "egress_bytes_per_second")
+        && Stream.of("host", "aliases", "egress_bytes_max", "egress_bytes_per_second")
             .anyMatch(body.object().members()::containsKey)) {
       throw Failure.of(
               403,
@@ -87,15 +87,16 @@ public final class OwnerGatewayResource {
         owner.name(),
         "gateway host '%s', site '%s', access %s, egress_bytes_max %s, egress_bytes_per_second %s"
             .formatted(
-                after.host(),
+                String.join(" ", after.hosts()),
                 after.site(),
                 access(after),
                 after.bytesMax(),
                 after.bytesPerSecond()));
+    new EgressRecorder(services).checkQuota(owner.number());
     answer(exchange, owner);
   }
 
-  private static GatewaySettings changed(GatewaySettings old, Members body) {
+  private GatewaySettings changed(GatewaySettings old, Members body) {
     String access = body.text("access", access(old), TEXT_CHARS_MAX);
     if (!access.equals("public") && !access.equals("restricted")) {
       throw Members.invalid("access", access, "public or restricted");
@@ -111,10 +112,39 @@ public final class OwnerGatewayResource {
     }
     return new GatewaySettings(
         host,
+        aliases(body, host, old),
         site,
         access.equals("restricted"),
         body.number("egress_bytes_max", old.bytesMax(), 0, BYTES_MAX),
         rate);
+  }
+
+  /// Omits the host name itself, so that an alias can become the host name in one request.
+  private List<String> aliases(Members body, String host, GatewaySettings old) {
+    List<String> aliases = host.isEmpty() ? List.of() : old.aliases();
+    if (body.object().members().containsKey("aliases")) {
+      aliases =
+          body.has("aliases")
+              ? body.object().required("aliases").asElements().stream()
+                  .map(name -> Members.bounded(name, TEXT_CHARS_MAX).toLowerCase(Locale.ROOT))
+                  .distinct()
+                  .toList()
+              : List.of();
+    }
+    if (aliases.size() > (host.isEmpty() ? 0 : ALIASES_MAX)) {
+      throw Members.invalid(
+          "aliases",
+          aliases.size() + " names",
+          "up to " + ALIASES_MAX + ", and none without a host");
+    }
+    if (!aliases.isEmpty() && !services.store().isUpgraded()) {
+      throw Failure.of(
+              409,
+              ErrorCodes.UPGRADE_INCOMPLETE,
+              "Servers of release 1.0.0 do not serve host aliases. Upgrade all servers first.")
+          .raise();
+    }
+    return aliases.stream().filter(name -> !name.equals(host)).toList();
   }
 
   /// A JSON null clears the value, like an empty string.
@@ -128,63 +158,78 @@ public final class OwnerGatewayResource {
 
   public void createLink(Exchange exchange) {
     Owner owner = writable(exchange);
-    if (!exchange.principal().limits().networks().isEmpty()) {
+    if (!links.maySign(exchange.principal())) {
       throw Failure.of(
               403,
               ErrorCodes.RIGHT_MISSING,
-              "A token that is limited to source networks cannot create a signed link, because the"
-                  + " link would be valid from any network.")
+              "A token that is limited to source networks cannot create a signed link until all"
+                  + " servers are upgraded.")
           .raise();
     }
     Members body = Members.body(exchange).only("path", "expires_at", "expires_in");
     String target = body.required("path", TEXT_CHARS_MAX);
-    List<String> segments =
-        Stream.of(target.replaceFirst("^/ipfs/", "").split("/", -1))
-            .filter(segment -> !segment.isEmpty())
-            .toList();
-    if (segments.isEmpty() || segments.contains(".") || segments.contains("..")) {
+    List<String> segments = segments(target.replaceFirst("^/ipfs/", ""));
+    if (segments.isEmpty() || hasDots(segments)) {
       throw Members.invalid("path", target, "a CID or CID/PATH without dot segments");
     }
     Cid root = Cid.parse(segments.getFirst());
-    Instant now = services.clock().instant();
     Instant expires =
         Objects.requireNonNullElse(
-            body.end("expires_at", "expires_in", services.clock()), now.plus(LINK_LIFETIME));
+            body.end("expires_at", "expires_in", services.clock()),
+            services.clock().instant().plus(GatewayLinks.LIFETIME));
     if (!GatewayAccess.isKeptBy(services.store(), root, owner.number())) {
       throw Scope.notPinned(root);
     }
-    if (gateways.linkKey(owner.number()).isEmpty()) {
-      gateways.change(owner.number(), UnaryOperator.identity(), now, random);
+    List<String> path = segments.subList(1, segments.size());
+    answer(exchange, links.sign(exchange.principal(), owner.number(), root, path, expires));
+  }
+
+  /// Serves the link with which the caller reads a pin. An owner pays for its own link. An
+  /// operator's link names the first owner with public access, or else the first owner.
+  public void offerLink(Exchange exchange) {
+    String below = Objects.requireNonNullElse(Parameters.of(exchange, "path").text("path"), "");
+    List<String> path = segments(below);
+    if (below.length() > TEXT_CHARS_MAX || hasDots(path)) {
+      throw Parameters.invalid(
+          "path", below, "at most " + TEXT_CHARS_MAX + " characters without dot segments");
     }
-    SignedLink link =
-        SignedLink.sign(
-            gateways.linkKey(owner.number()),
-            owner.number(),
-            root,
-            segments.subList(1, segments.size()),
-            expires);
-    String path =
-        segments.stream()
-            .map(PathSegment::of)
-            .collect(
-                Collectors.joining("/", "/ipfs/", "?" + SignedLink.PARAMETER + "=" + link.text()));
+    Cid root = Cid.parse(exchange.path("cid"));
+    Scope scope = Scope.of(exchange, services.owners());
+    List<Integer> owners =
+        GatewayAccess.keepers(services.store(), root).stream()
+            .filter(owner -> scope.has(owner) && services.owners().formerName(owner) == null)
+            .toList();
+    if (owners.isEmpty()) {
+      throw Scope.notPinned(root);
+    }
+    Optional<Integer> publisher =
+        owners.stream().filter(owner -> !gateways.of(owner).restricted()).findFirst();
+    Principal caller = exchange.principal();
+    answer(
+        exchange,
+        publisher.isPresent() || links.maySign(caller)
+            ? links.offer(caller, publisher.orElse(owners.getFirst()), root, path)
+            : null);
+  }
+
+  private static List<String> segments(String path) {
+    return Stream.of(path.split("/", -1)).filter(segment -> !segment.isEmpty()).toList();
+  }
+
+  private static boolean hasDots(List<String> segments) {
+    return segments.contains(".") || segments.contains("..");
+  }
+
+  private static void answer(Exchange exchange, GatewayLinks.@Nullable Link link) {
+    exchange.setHeader("Cache-Control", "no-store");
     exchange.json(
         Json.document(
             json ->
                 json.beginObject()
-                    .text("url", url(gateways.of(owner.number()).host(), path))
-                    .text("path", path)
-                    .text("expires_at", Rfc3339.format(Instant.ofEpochSecond(link.expires())))
+                    .text("url", link == null ? null : link.url())
+                    .text("path", link == null ? null : link.path())
+                    .text("expires_at", link == null ? null : PinJson.timeOrNull(link.expires()))
                     .endObject()));
-  }
-
-  private @Nullable String url(String host, String path) {
-    if (base == null) {
-      return null;
-    }
-    return host.isEmpty()
-        ? base.toString().replaceFirst("/$", "") + path
-        : base.getScheme() + "://" + host + (base.getPort() < 0 ? "" : ":" + base.getPort()) + path;
   }
 
   public void revokeLinks(Exchange exchange) {
@@ -217,10 +262,12 @@ public final class OwnerGatewayResource {
                 json.beginObject()
                     .text("owner", owner.name())
                     .text("host", settings.host().isEmpty() ? null : settings.host())
+                    .texts("aliases", settings.aliases())
                     .text("site", settings.site().isEmpty() ? null : settings.site())
                     .text("site_cid", site == null ? null : site.toString())
                     .text("access", access(settings))
                     .number("egress_bytes", used)
+                    .text("egress_quota", EgressWarnings.Level.of(used, settings.bytesMax()).word())
                     .number("egress_bytes_max", settings.bytesMax())
                     .number("egress_bytes_per_second", settings.bytesPerSecond())
                     .endObject()));

@@ -10,6 +10,7 @@ import dev.pinfold.cli.command.CommonOptions;
 import dev.pinfold.cli.command.ExitCode;
 import dev.pinfold.cli.command.SizeText;
 import dev.pinfold.cli.command.Table;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -40,6 +41,14 @@ final class OwnerGatewayCommand implements Callable<Integer> {
       paramLabel = "NAME",
       description = "The host name that serves only this owner's pins; '' for none.")
   @Nullable String host;
+
+  @Option(
+      names = "--aliases",
+      paramLabel = "NAME",
+      split = ",",
+      description =
+          "Further host names for the same pins and site, separated by commas; '' for none.")
+  @Nullable List<String> aliases;
 
   @Option(
       names = "--site",
@@ -79,6 +88,9 @@ final class OwnerGatewayCommand implements Callable<Integer> {
             .put("egress_bytes_max", size("--egress-max", egressMax))
             .put("egress_bytes_per_second", size("--egress-rate", egressRate));
     body.properties().removeIf(field -> field.getValue().isNull());
+    if (aliases != null) {
+      aliases.stream().filter(name -> !name.isEmpty()).forEach(body.putArray("aliases")::add);
+    }
     ApiClient admin = server.admin();
     String path = "/v1/owners/" + ApiClient.segment(owner);
     JsonNode settings =
@@ -122,6 +134,12 @@ final class OwnerGatewayCommand implements Callable<Integer> {
           SizeText.of(settings.path("egress_bytes")),
           limit(settings.path("egress_bytes_max")),
           limit(settings.path("egress_bytes_per_second")));
+      settings.path("aliases").forEach(name -> table.remark("alias " + name.asText()));
+      switch (settings.path("egress_quota").asText()) {
+        case "warning" -> table.remark("80% of this month's egress quota is used");
+        case "exceeded" -> table.remark("this month's egress quota is used up; readers get 429");
+        default -> {}
+      }
       if (settings.hasNonNull("site")) {
         table.remark(
             "site "

@@ -22,6 +22,7 @@ import picocli.CommandLine.Parameters;
       "",
       "Example:",
       "  pinfold owner link alice CID/report.pdf --expire-in 24h",
+      "The link ends earlier if the token that creates it expires or is revoked.",
       "Prints only the path and query if the server does not know the gateway's public URL."
     })
 final class OwnerLinkCommand implements Callable<Integer> {
@@ -55,6 +56,7 @@ final class OwnerLinkCommand implements Callable<Integer> {
                     Json.text(Map.of("path", path, "expires_in", lifetime))));
     String url = link.path("url").asText(link.path("path").asText());
     common.output().thing(link, url, url);
+    common.output().note("the link expires at " + link.path("expires_at").asText());
     return ExitCode.DONE.number();
   }
 }

@@ -31,7 +31,7 @@ public final class WebhookCommand {
 
   private static final String EVENTS =
       "The event types, separated by commas: pin.pinned, pin.failed, pin.expired, pin.removed,"
-          + " pin.unavailable, pin.available, quota.exceeded";
+          + " pin.unavailable, pin.available, quota.warning, quota.exceeded";
 
   private WebhookCommand() {}
 
