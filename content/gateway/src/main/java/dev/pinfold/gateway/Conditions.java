@@ -70,7 +70,7 @@ final class Conditions {
   private static @Nullable Boolean isModifiedSince(
       @Nullable Instant modified, @Nullable String date) {
     long since = modified == null || date == null ? -1 : HttpDateTime.parseToEpoch(date);
-    return modified == null || since == -1 ? null : modified.toEpochMilli() > since;
+    return (modified == null || since == -1) ? null : modified.toEpochMilli() > since;
   }
 
   private static boolean isCurrent(

@@ -31,9 +31,6 @@ record RedirectRules(List<Rule> rules) {
   /// The specification's limit.
   private static final int FILE_BYTES_MAX = 64 << 10;
 
-  /// Placeholders can repeat a long path many times.
-  private static final int TARGET_CHARS_MAX = 6 << 10;
-
   private static final Set<String> STATUSES =
       Set.of("200", "301", "302", "303", "307", "308", "404", "410", "451");
   private static final Pattern TARGET = Pattern.compile("(?i)(/|(https?|ip[fn]s):).*");
@@ -160,8 +157,9 @@ record RedirectRules(List<Rule> rules) {
     return requireShort(names.appendTail(expanded)).toString();
   }
 
+  /// Placeholders can repeat a long path many times.
   private static StringBuilder requireShort(StringBuilder target) {
-    if (target.length() > TARGET_CHARS_MAX) {
+    if (target.length() > Rejection.URL_CHARS_MAX) {
       throw new Rejection(414, "a rule in _redirects leads to a URL that is too long");
     }
     return target;

@@ -6,6 +6,9 @@ import java.util.Map;
 /// it is aborted instead.
 final class Rejection extends RuntimeException {
 
+  /// The longest URL that fits into the headers of a response.
+  static final int URL_CHARS_MAX = 6 << 10;
+
   private static final long serialVersionUID = 1;
 
   final int status;
@@ -22,7 +25,9 @@ final class Rejection extends RuntimeException {
   }
 
   static Rejection redirect(int status, String location) {
-    return new Rejection(status, "see " + location, Map.of("Location", location));
+    return location.length() > URL_CHARS_MAX
+        ? new Rejection(414, "the request leads to a URL that is too long")
+        : new Rejection(status, "see " + location, Map.of("Location", location));
   }
 
   static Rejection unavailable(String message) {

@@ -34,6 +34,8 @@ record Representation(
 
   /// Writes the content. It can be called again.
   interface Body {
+    /// Writes a range.
+    ///
     /// @param to exclusive. A generated body ignores both offsets
     void write(OutputStream out, long from, long to) throws IOException;
   }

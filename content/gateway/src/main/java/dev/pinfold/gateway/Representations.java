@@ -28,6 +28,7 @@ final class Representations {
 
   private static final FileName INDEX = FileName.of("index.html");
   private static final String HTML = "text/html";
+  private static final int NAME_CHARS_MAX = 255;
 
   private final ReaderRequest request;
   private final Blocks blocks;
@@ -208,6 +209,9 @@ final class Representations {
 
   private String disposition(String defaultName, boolean attachment) {
     String name = parameter("filename").isEmpty() ? defaultName : parameter("filename");
+    if (name.length() > NAME_CHARS_MAX) {
+      throw new Rejection(400, "the file name has more than " + NAME_CHARS_MAX + " characters");
+    }
     return "%s; filename=\"%s\"; filename*=UTF-8''%s"
         .formatted(
             attachment || isDownload() ? "attachment" : "inline",

@@ -8,6 +8,9 @@ final class Reservation implements AutoCloseable {
 
   private static final String GATEWAY = "(gateway)";
 
+  /// In the default heap, a large array occupies whole regions of this size.
+  private static final long REGION_BYTES = 1 << 20;
+
   private final MemoryPool budget;
   private final String reader;
   private long held;
@@ -31,7 +34,8 @@ final class Reservation implements AutoCloseable {
   }
 
   /// Reserves memory for a block that replaces the previous one.
-  void addBlock(long bytes) {
+  void addBlock(long length) {
+    long bytes = length < REGION_BYTES / 2 ? length : (length / REGION_BYTES + 1) * REGION_BYTES;
     add(Math.max(0, bytes - largestBlock));
     largestBlock = Math.max(largestBlock, bytes);
   }

@@ -75,7 +75,9 @@ final class ResponseHeaders {
     if (modified != null) {
       out.addDateField(HttpHeader.LAST_MODIFIED.asString(), modified.toEpochMilli());
     }
-    if (content.kind() == Kind.DATA && request.format().negotiated()) {
+    if (content.kind() == Kind.DATA
+        && request.format().negotiated()
+        && request.target().path().length() + request.query().length() <= LISTED_PATH_CHARS_MAX) {
       String url = ReaderScope.withQuery(scope.url(content.path()) + "/", request.query());
       out.add(HttpHeader.CONTENT_LOCATION, scope.signed(url, request.format().asQuery()));
     }

@@ -5,6 +5,7 @@ import dev.pinfold.gateway.dag.DagPath;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Multihash;
 import dev.pinfold.pins.access.AccessDecision.Grant;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -57,7 +58,7 @@ final class ServedBlocks implements Blocks, AutoCloseable {
     if (holders != null && holders.isStreaming()) {
       lastHash = null;
       last = holders.read(cid);
-    } else if (!hash.equals(lastHash)) {
+    } else if (!Objects.equals(hash, lastHash)) {
       last = fromCacheOrHolder(cid);
       lastHash = hash;
     }

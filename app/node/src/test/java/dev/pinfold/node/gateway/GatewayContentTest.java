@@ -161,6 +161,17 @@ class GatewayContentTest {
   }
 
   @Test
+  void get_valuesThatWouldOverflowTheResponseHeaders_causeNoServerError() throws Exception {
+    String root = pinned("dir/a", "long values");
+    String text = "x".repeat(7_000);
+    assertEquals(400, status(root + "/dir/a?filename=" + text));
+    assertEquals(414, status(root + "/dir?" + text));
+    assertEquals(200, status(root + "/dir?" + text, "Accept", "application/vnd.ipld.raw"));
+    assertEquals(
+        200, status(root + "/dir/a", "Accept", "application/json;a=\";\\, application/cbor;\""));
+  }
+
+  @Test
   void get_page_isSandboxedOnlyOnASharedOrigin() throws Exception {
     String root = pinned("a.html", "<p>", "a.svg", "<svg/>", "a.pdf", "%PDF-");
     String policy = "Content-Security-Policy";
