@@ -48,14 +48,14 @@ final class Delivery implements Reply.Progress {
     }
     RedirectRules.Match rule = matchingRule();
     if (rule == null) {
-      throw notFound(404);
+      throw Rejection.missingPath(404, target.root());
     }
     if (rule.status() / 100 == 3) {
       throw Rejection.redirect(rule.status(), location(rule.target()));
     }
     Resolution rewritten = resolve(rule.target());
     if (rewritten == null) {
-      throw notFound(rule.status() == 200 ? 404 : rule.status());
+      throw Rejection.missingPath(rule.status() == 200 ? 404 : rule.status(), target.root());
     }
     Representation content = representations.of(rewritten, true);
     if (rule.status() == 200) {
@@ -66,28 +66,23 @@ final class Delivery implements Reply.Progress {
     }
   }
 
-  private Rejection notFound(int status) {
-    return new Rejection(status, "the path does not exist below " + request.target().root());
-  }
-
   /// Rules need an origin of their own. A denied file has no effect.
   private RedirectRules.@Nullable Match matchingRule() throws IOException {
     Cid root = request.target().root();
     if (request.style() == ReaderRequest.Style.PATH || !request.format().format().isWeb()) {
       return null;
     }
-    Resolution file;
     try {
-      file = Resolution.of(blocks, root, List.of(RedirectRules.FILE));
+      Resolution file = Resolution.of(blocks, root, List.of(RedirectRules.FILE));
+      return file == null
+          ? null
+          : RedirectRules.read(blocks, file.cid()).match(request.target().names());
     } catch (Rejection e) {
       if (e.status != 410) {
         throw e;
       }
       return null;
     }
-    return file == null
-        ? null
-        : RedirectRules.read(blocks, file.cid()).match(request.target().names());
   }
 
   /// Keeps the reader's query. The signature goes only to the reader's own host.

@@ -255,6 +255,7 @@ public final class Gateway implements AutoCloseable {
     headers.put("Cache-Control", "no-store");
     boolean uncached =
         rejection.status == 404
+            && !rejection.missingPath
             && http.getHeaders().contains(HttpHeader.CACHE_CONTROL, "only-if-cached");
     reply.replace(
         uncached ? 412 : rejection.status,

@@ -10,6 +10,7 @@ import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The paths that an admitted reader may read below its root, and the URLs that lead to them.
@@ -72,12 +73,20 @@ record ReaderScope(Gateway gateway, ReaderRequest request, Grant grant) {
     return withQuery(withQuery(url, query), signature);
   }
 
-  /// Appends parameters to the query of a URL, before its fragment.
+  /// Appends parameters to the query of a URL, before its fragment. They replace those of the same
+  /// name.
   static String withQuery(String url, String query) {
     int fragment = url.indexOf('#');
     String start = fragment < 0 ? url : url.substring(0, fragment);
-    return query.isEmpty()
-        ? url
-        : start + (start.contains("?") ? "&" : "?") + query + url.substring(start.length());
+    if (query.isEmpty()) {
+      return url;
+    }
+    String[] parts = start.split("\\?", 2);
+    String kept =
+        Stream.of(parts.length < 2 ? new String[0] : parts[1].split("&", -1))
+            .filter(pair -> Target.parameter(query, pair.split("=", 2)[0]) == null)
+            .map(pair -> pair + "&")
+            .collect(Collectors.joining());
+    return parts[0] + "?" + kept + query + url.substring(start.length());
   }
 }

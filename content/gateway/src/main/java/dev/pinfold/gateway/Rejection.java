@@ -1,5 +1,6 @@
 package dev.pinfold.gateway;
 
+import dev.pinfold.model.Cid;
 import java.util.Map;
 
 /// Ends a request with an error or a redirect of the gateway's own. If the response has started,
@@ -14,14 +15,26 @@ final class Rejection extends RuntimeException {
   final int status;
   final transient Map<String, String> headers;
 
+  /// Whether the root is available, and is known to lack the requested path.
+  final boolean missingPath;
+
   Rejection(int status, String message) {
     this(status, message, Map.of());
   }
 
   Rejection(int status, String message, Map<String, String> headers) {
+    this(status, message, headers, false);
+  }
+
+  private Rejection(int status, String message, Map<String, String> headers, boolean missingPath) {
     super(message, null, false, false);
     this.status = status;
     this.headers = headers;
+    this.missingPath = missingPath;
+  }
+
+  static Rejection missingPath(int status, Cid root) {
+    return new Rejection(status, "the path does not exist below " + root, Map.of(), true);
   }
 
   static Rejection redirect(int status, String location) {
