@@ -84,6 +84,7 @@ class DebianPackageTest {
             """);
     assertTrue(completed.contains("add"), completed);
     machine.run("test -f /usr/share/man/man1/pinfold-pin-add.1.gz");
+    machine.run("test -f /usr/share/doc/pinfold/examples/nginx-gateway.conf");
   }
 
   @Test
