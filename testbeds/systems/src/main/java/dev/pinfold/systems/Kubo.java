@@ -37,6 +37,7 @@ public final class Kubo implements Closeable {
   private final int swarmPort = Ports.free();
   private final int gatewayPort;
   private Path repository = daemon.data();
+  private boolean noFetch = true;
   private volatile String id = "";
 
   /// @param gatewayPort 0 for a daemon without a gateway
@@ -54,6 +55,13 @@ public final class Kubo implements Closeable {
   /// Like [#start], with a [gateway][#gateway] that has `NoFetch` set.
   public static Kubo startWithGateway() throws IOException {
     return start(new Kubo(Ports.free()));
+  }
+
+  /// Like [#startWithGateway], with `NoFetch` off, which is Kubo's default.
+  public static Kubo startWithFetchingGateway() throws IOException {
+    Kubo kubo = new Kubo(Ports.free());
+    kubo.noFetch = false;
+    return start(kubo);
   }
 
   /// Like [#startWithGateway], with the repository in an existing empty directory, which is not
@@ -102,7 +110,7 @@ public final class Kubo implements Closeable {
     addresses.putArray("Swarm").add("/ip4/127.0.0.1/tcp/" + swarmPort);
     if (gatewayPort != 0) {
       addresses.put("Gateway", "/ip4/127.0.0.1/tcp/" + gatewayPort);
-      config.withObjectProperty("Gateway").put("NoFetch", true).put("NoDNSLink", true);
+      config.withObjectProperty("Gateway").put("NoFetch", noFetch).put("NoDNSLink", true);
     }
     JSON.writeValue(file, config);
     id = config.path("Identity").path("PeerID").asText();

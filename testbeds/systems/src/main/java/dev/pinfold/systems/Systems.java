@@ -419,6 +419,26 @@ public final class Systems {
             file));
   }
 
+  /// Starts the nginx of this machine. Relative paths refer to its home.
+  ///
+  /// @param http the contents of the `http` block, in which `PORT` stands for its port
+  public static SystemProcess nginx(String http) throws IOException {
+    SystemProcess system = new SystemProcess(false);
+    Path file =
+        Files.writeString(
+            system.home().resolve("nginx.conf"),
+            """
+            daemon off; master_process off; pid nginx.pid; error_log stderr notice; events {}
+            http {
+            access_log off; client_body_temp_path body; proxy_temp_path proxy;
+            fastcgi_temp_path fastcgi; uwsgi_temp_path uwsgi; scgi_temp_path scgi;
+            %s
+            }
+            """
+                .formatted(http.replace("PORT", "" + system.port())));
+    return system.run("event method", words("/usr/sbin/nginx", "-p", system.home(), "-c", file));
+  }
+
   /// Returns Node.js 24, for clients that do not run on the oldest supported version.
   public static Path node24() throws IOException {
     return Installed.conda("nodejs24").resolve("bin/node");
