@@ -180,7 +180,11 @@ public final class Agent implements AutoCloseable {
             daemon, times, backoff(random), counters, this::daemonChanged, this::daemonRestarted);
     this.gateway =
         new GatewayReporter(
-            daemon, watch, times.probe().multipliedBy(PROBES_PER_GATEWAY_CHECK), heartbeats::hurry);
+            options.peer(),
+            daemon,
+            watch,
+            times.probe().multipliedBy(PROBES_PER_GATEWAY_CHECK),
+            heartbeats::hurry);
     this.disk = new DiskBudget(options, daemon, watch, dataset);
     this.writes = new WriteMonitor(daemon, watch, times.probe(), heartbeats::hurry);
     this.pool =

@@ -6005,6 +6005,7 @@ components:
           properties:
             listen: {type: array, items: {type: string}, description: "The multiaddresses in `Addresses.Gateway`."}
             no_fetch: {type: boolean}
+            probe_names_peer: {type: boolean, description: Whether the daemon's probe block contains the peer's ID.}
         in_flight:
           type: object
           description: The work that the agent is processing. The server does not store it.

@@ -76,7 +76,8 @@ final class Wire {
       ObjectNode settings = node.putObject("gateway");
       List<String> listen = gateway.listen();
       if (listen != null) {
-        listen.forEach(settings.put("no_fetch", gateway.noFetch()).putArray("listen")::add);
+        settings.put("no_fetch", gateway.noFetch()).put("probe_names_peer", true);
+        listen.forEach(settings.putArray("listen")::add);
       }
     }
     Map<String, Long> estimates = heartbeat.estimates();

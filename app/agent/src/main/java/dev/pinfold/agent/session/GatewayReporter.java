@@ -15,6 +15,7 @@ import java.util.List;
 public final class GatewayReporter {
   private static final Logger LOG = System.getLogger(GatewayReporter.class.getName());
 
+  private final String peer;
   private final KuboClient daemon;
   private final DaemonMonitor monitor;
   private final Duration interval;
@@ -23,7 +24,8 @@ public final class GatewayReporter {
   private volatile Heartbeat.Gateway state = Heartbeat.Gateway.UNKNOWN;
 
   public GatewayReporter(
-      KuboClient daemon, DaemonMonitor monitor, Duration interval, Runnable onChange) {
+      String peer, KuboClient daemon, DaemonMonitor monitor, Duration interval, Runnable onChange) {
+    this.peer = peer;
     this.daemon = daemon;
     this.monitor = monitor;
     this.interval = interval;
@@ -69,7 +71,7 @@ public final class GatewayReporter {
     state =
         new Heartbeat.Gateway(
             listen, daemon.settings().get("Gateway.NoFetch", "false").equals("true"));
-    ProbeBlock block = ProbeBlock.of(monitor.state().ipfsPeerId());
+    ProbeBlock block = ProbeBlock.of(peer, monitor.state().ipfsPeerId());
     if (!daemon.blocks().has(block.cid().toString())) {
       daemon.blocks().put(block.cid().multihash(), block.bytes());
     }

@@ -14,9 +14,10 @@ public record ProbeBlock(Cid cid, String text) {
           Cid.v1(Cid.RAW, Multihash.of(Multihash.IDENTITY, "pinfold".getBytes(UTF_8))), "pinfold");
 
   /// Returns the block that an agent stores in its daemon. It distinguishes that daemon's gateway
-  /// from other gateways.
-  public static ProbeBlock of(String daemonId) {
-    String text = "pinfold gateway probe " + daemonId;
+  /// from other gateways. It names the peer, because a token proves the peer's id, while an agent
+  /// can report any daemon's id.
+  public static ProbeBlock of(String peer, String daemonId) {
+    String text = "pinfold gateway probe " + daemonId + (peer.equals(daemonId) ? "" : " " + peer);
     return new ProbeBlock(Cid.v1(Cid.RAW, Multihash.of(Multihash.SHA2_256, Sha256.of(text))), text);
   }
 

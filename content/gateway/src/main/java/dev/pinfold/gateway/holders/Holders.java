@@ -234,7 +234,7 @@ public final class Holders implements AutoCloseable {
     AddressRule.Verdict verdict =
         approved
             ? new AddressRule.Verdict(URI.create(entry.approved()), "")
-            : rule.judge(entry.report(), peer.ipfsAddresses());
+            : judge(peer, entry.report());
     URI url = verdict.url();
     if (url == null || !verdict.isAccepted()) {
       return unusable(
@@ -243,14 +243,33 @@ public final class Holders implements AutoCloseable {
           url,
           verdict.obstacle());
     }
-    // An agent that reports no gateway stores no probe block.
-    Holder holder =
-        holder(
-            peer.id(),
-            url,
-            entry.report().listen().isEmpty() ? ProbeBlock.INLINE : ProbeBlock.of(peer.ipfsId()));
+    Holder holder = holder(peer.id(), url, probeBlock(peer, entry.report()));
     holder.update(entry.report().noFetch(), peers.confirmations());
     return new Host(holder, rank(peer), () -> holder.status(approved));
+  }
+
+  /// Accepts an address only if a successful probe would prove that it is the agent's own daemon.
+  private AddressRule.Verdict judge(Peer peer, PeerGateways.Report report) {
+    AddressRule.Verdict verdict = rule.judge(report, peer.ipfsAddresses());
+    if (verdict.isAccepted() && peers.sharesDaemon(peer.id())) {
+      return new AddressRule.Verdict(verdict.url(), "the agent reports the daemon of another peer");
+    }
+    if (verdict.isAccepted()
+        && Boolean.FALSE.equals(report.probeNamesPeer())
+        && !peer.id().equals(peer.ipfsId())) {
+      return new AddressRule.Verdict(
+          verdict.url(), "the agent cannot prove that this is its daemon; upgrade the agent");
+    }
+    return verdict;
+  }
+
+  private static ProbeBlock probeBlock(Peer peer, PeerGateways.Report report) {
+    // An agent that reports no gateway stores no probe block.
+    if (report.listen().isEmpty()) {
+      return ProbeBlock.INLINE;
+    }
+    return ProbeBlock.of(
+        Boolean.TRUE.equals(report.probeNamesPeer()) ? peer.id() : peer.ipfsId(), peer.ipfsId());
   }
 
   private Holder holder(String peer, URI url, ProbeBlock block) {

@@ -21,7 +21,8 @@ class AddressRuleTest {
             InetAddress.ofLiteral("192.0.2.1")::equals,
             InetAddress.ofLiteral("192.0.2.2")::equals)
         .judge(
-            new PeerGateways.Report(List.of(listen.split(" ", -1)), source, true), List.of(swarm));
+            new PeerGateways.Report(List.of(listen.split(" ", -1)), source, true, true),
+            List.of(swarm));
   }
 
   @ParameterizedTest

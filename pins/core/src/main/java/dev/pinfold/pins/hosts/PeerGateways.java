@@ -7,6 +7,7 @@ import dev.pinfold.pins.records.RecordTable;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /// Stores the gateway address that each peer's agent reports, and the operator's setting for it.
 /// A report is only a claim: each server decides whether it may connect to the address.
@@ -21,8 +22,18 @@ public final class PeerGateways {
   /// @param listen the multiaddresses in the daemon's `Addresses.Gateway`
   /// @param source the IP address from which the agent connected; empty if it used a proxy
   /// @param noFetch the daemon's `Gateway.NoFetch`
-  public record Report(List<String> listen, String source, boolean noFetch) {
-    public static final Report NONE = new Report(List.of(), "", false);
+  /// @param probeNamesPeer whether the agent's probe block contains the peer's id. It is false for
+  /// an
+  ///     agent of release 1.0.0, and null in a report that a server of that release has stored
+  public record Report(
+      List<String> listen, String source, boolean noFetch, @Nullable Boolean probeNamesPeer) {
+    public static final Report NONE = new Report(List.of(), "", false, null);
+
+    /// Returns whether this repeats a report of release 1.0.0, which then keeps its approval.
+    private boolean repeats(Report stored) {
+      return Boolean.FALSE.equals(probeNamesPeer)
+          && stored.equals(new Report(listen, source, stored.noFetch, null));
+    }
   }
 
   /// A peer's report and setting.
@@ -55,8 +66,13 @@ public final class PeerGateways {
 
   /// Stores a report if it differs from the last one.
   public void report(String peer, Report report) {
-    if (!of(peer).report().equals(report)) {
-      ENTRIES.edit(registry, peer, old -> new Entry(report, old.approved(), old.disabled()));
+    Report stored = of(peer).report();
+    Report next =
+        report.repeats(stored)
+            ? new Report(report.listen(), report.source(), report.noFetch(), null)
+            : report;
+    if (!stored.equals(next)) {
+      ENTRIES.edit(registry, peer, old -> new Entry(next, old.approved(), old.disabled()));
     }
   }
 

@@ -10,6 +10,7 @@ import com.sun.net.httpserver.HttpServer;
 import dev.pinfold.acceptance.fixtures.Await;
 import dev.pinfold.acceptance.fixtures.Cids;
 import dev.pinfold.acceptance.fixtures.Http;
+import dev.pinfold.acceptance.fixtures.IpfsHost;
 import dev.pinfold.acceptance.fixtures.PinfoldCommand;
 import dev.pinfold.acceptance.fixtures.Programs;
 import dev.pinfold.acceptance.fixtures.ServerProcess;
@@ -66,11 +67,16 @@ class GatewayHostsTest {
   }
 
   private static void heartbeat(Http api, String peer, String gateway) throws Exception {
+    heartbeat(api, peer, peer, gateway);
+  }
+
+  private static void heartbeat(Http api, String peer, String daemon, String gateway)
+      throws Exception {
     put(
             api,
             "/v1/peers/" + peer,
             "{'session':'s','confirmation':{},'ipfs':{'up':true,'peer_id':'"
-                + peer
+                + daemon
                 + "'}"
                 + gateway
                 + "}")
@@ -123,7 +129,7 @@ class GatewayHostsTest {
           .expect(204);
       assertState("proxied", "failing", "without the probe block");
       served.gateway().get("/ipfs/" + Cids.of("absent")).expect(404);
-      assertEquals(Set.of("/ipfs/" + ProbeBlock.of("proxied").cid()), requests);
+      assertEquals(Set.of("/ipfs/" + ProbeBlock.of("proxied", "proxied").cid()), requests);
     } finally {
       server.admin().delete("/v1/peers/proxied");
       other.stop(0);
@@ -134,7 +140,7 @@ class GatewayHostsTest {
   void gatewayOfAnotherDaemonOrOfPinfoldIsNotAccepted() throws Exception {
     heartbeat(server.admin(), "neighbor", listening(served.kubo().gateway().getPort()));
     assertState("neighbor", "failing", "another daemon");
-    served.kubo().pipe(ProbeBlock.of("loop").bytes(), "block", "put");
+    served.kubo().pipe(ProbeBlock.of("loop", "loop").bytes(), "block", "put");
     heartbeat(server.admin(), "loop", listening(served.gateway().base().getPort()));
     assertState("loop", "failing", "508");
     // A restarted agent keeps its address until it has read the daemon's settings.
@@ -156,6 +162,37 @@ class GatewayHostsTest {
             "--set",
             "gateway.listen=" + served.gateway().base().getAuthority());
     assertTrue(doctor.output().contains("another daemon"), doctor::toString);
+  }
+
+  /// All these agents connect over loopback, as they would through a tunnel.
+  @Test
+  void addressIsAcceptedOnlyForThePeerWhoseAgentControlsTheDaemon() throws Exception {
+    String taken = listening(served.kubo().gateway().getPort());
+    heartbeat(server.admin(), "second", served.kubo().id(), taken);
+    assertState("second", "needs_approval", "the daemon of another peer");
+    server.admin().delete("/v1/peers/second");
+
+    try (IpfsHost host = IpfsHost.startWithGateway("named")) {
+      host.join(server, "--peer=named");
+      assertState("named", "ready", "");
+      host.agent().close();
+      server.admin().delete("/v1/peers/named");
+
+      // The daemon now belongs to no peer, and has the probe blocks of both releases.
+      host.daemon().pipe(ProbeBlock.of(host.id(), host.id()).bytes(), "block", "put");
+      String older = listening(host.daemon().gateway().getPort());
+      heartbeat(
+          server.admin(), "claimant", host.id(), older.replace("]", "],'probe_names_peer':true"));
+      assertState("claimant", "failing", "another daemon");
+      heartbeat(server.admin(), "claimant", host.id(), older);
+      assertState("claimant", "needs_approval", "upgrade the agent");
+
+      put(server.admin(), "/v1/peers/claimant/gateway", "{'url':'" + host.daemon().gateway() + "'}")
+          .expect(204);
+      assertState("claimant", "ready", "");
+    } finally {
+      server.admin().delete("/v1/peers/claimant");
+    }
   }
 
   @Test

@@ -257,7 +257,7 @@ class HolderLossTest {
     String heartbeat =
         "{\"session\":\"s\",\"confirmation\":{},\"ipfs\":{\"up\":true},\"gateway\":{\"listen\":[\"/ip4/0.0.0.0/tcp/"
             + port
-            + "\"]}}";
+            + "\"],\"probe_names_peer\":true}}";
     for (int i = 0; i < COUNT; i++) {
       HttpRequest request =
           HttpRequest.newBuilder(members.get(i).admin().base().resolve("/v1/peers/via-" + i))

@@ -28,10 +28,14 @@ final class GatewayReports {
             .filter(address -> address.chars().allMatch(c -> c >= ' ' && c <= '~'))
             .limit(PeerGateways.ADDRESSES_MAX)
             .toList();
+    Members settings = Members.of(gateway.asObject());
     return addresses.isEmpty()
         ? PeerGateways.Report.NONE
         : new PeerGateways.Report(
-            addresses, source(exchange), Members.of(gateway.asObject()).bool("no_fetch", false));
+            addresses,
+            source(exchange),
+            settings.bool("no_fetch", false),
+            settings.bool("probe_names_peer", false));
   }
 
   /// A request that a follower has relayed keeps the agent's address and headers. The values of
