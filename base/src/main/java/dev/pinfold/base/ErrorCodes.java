@@ -91,7 +91,6 @@ public final class ErrorCodes {
   public static final String DATASET_NOT_MOUNTED = "dataset_not_mounted";
   public static final String DEADLINE_EXCEEDED = "deadline_exceeded";
   public static final String DEMO_DAEMON_FAILED = "demo_daemon_failed";
-  public static final String DENIED_BLOCKS_REMAIN = "denied_blocks_remain";
   public static final String DIRECTORY_IN_USE = "directory_in_use";
   public static final String DIRECTORY_LOST = "directory_lost";
   public static final String DIRECTORY_NOT_EMPTY = "directory_not_empty";

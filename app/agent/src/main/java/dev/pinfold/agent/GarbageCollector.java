@@ -13,7 +13,9 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
@@ -96,7 +98,9 @@ final class GarbageCollector {
     GarbageCollection known = last.get();
     if (id != null && (known == null || !known.id().equals(id))) {
       asked.offer(id);
-    } else if (id == null && known != null && !known.freed().isEmpty()) {
+    } else if (id == null
+        && known != null
+        && !(known.freed().isEmpty() && known.containing().isEmpty())) {
       last.compareAndSet(
           known,
           new GarbageCollection(
@@ -130,13 +134,14 @@ final class GarbageCollector {
       removed.set(0);
       tell(new GarbageCollection(id, State.RUNNING, 0, List.of(), null));
       List<String> freed = new ArrayList<>();
+      Map<String, String> containing = new HashMap<>();
       GuardedCollection collection = new GuardedCollection(daemon, onCorrupt);
       String error =
           runCancellably(
               () ->
                   id.startsWith(PURGE)
-                      ? purge(id, collection, freed)
-                      : collect(id, collection, freed));
+                      ? purge(id, collection, containing)
+                      : collect(id, collection, freed::add));
       removeGuards(collection);
       if (error == null) {
         LOG.log(Level.INFO, "garbage collection finished: removed=" + removed);
@@ -144,7 +149,7 @@ final class GarbageCollector {
         LOG.log(Level.WARNING, "garbage collection failed: removed=" + removed + ": " + error);
       }
       State state = error == null ? State.DONE : State.FAILED;
-      tell(new GarbageCollection(id, state, removed.get(), freed, error));
+      tell(new GarbageCollection(id, state, removed.get(), freed, containing, error));
       table.resumeTransfers();
     }
   }
@@ -172,25 +177,34 @@ final class GarbageCollector {
     }
   }
 
-  private @Nullable String purge(String id, GuardedCollection collection, List<String> freed)
+  private @Nullable String purge(
+      String id, GuardedCollection collection, Map<String, String> containing)
       throws InterruptedException {
     DeniedBlocks denied = check.deniedBlocks(daemon);
     if (!denied.begin()) {
       return null;
     }
     collection.purging(denied);
-    String obstacle = collect(id, collection, freed);
+    // Nothing reads the freed CIDs of a purge, and a heartbeat has room for only one list.
+    String obstacle = collect(id, collection, _ -> {});
     if (obstacle == null && collection.obstacle() != null) {
       return "the blocks below the denied roots remain: " + collection.obstacle();
     }
-    if (obstacle == null) {
-      denied.finish();
+    List<String> left = obstacle == null ? denied.finish() : List.of();
+    if (left.isEmpty()) {
+      return obstacle;
     }
-    return obstacle;
+    // The search can take hours, and deletes nothing.
+    removeGuards(collection);
+    collecting = false;
+    onChange.run();
+    table.resumeTransfers();
+    containing.putAll(denied.pinsContaining(left, collection));
+    return DeniedBlocks.describe(left);
   }
 
   /// Returns null, or the reason why the collection did not start.
-  private @Nullable String collect(String id, GuardedCollection collection, List<String> freed)
+  private @Nullable String collect(String id, GuardedCollection collection, Consumer<String> freed)
       throws InterruptedException {
     if (!table.pauseTransfers(
         id.startsWith(SCHEDULED) ? TRANSFERS_WAIT : daemon.timeouts().collect())) {
@@ -210,7 +224,7 @@ final class GarbageCollector {
     collection.collect(
         cid -> {
           if (removed.incrementAndGet() <= FREED_MAX) {
-            freed.add(cid);
+            freed.accept(cid);
           }
         });
     disk.remeasure();

@@ -17,6 +17,7 @@ import dev.pinfold.content.blocks.GuardedCollection;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -281,9 +282,13 @@ final class AgentCollectionTest extends AgentFixture {
     idleAgent();
     String denied = local();
     String root = pinned(List.of(parentOf(denied))).getFirst();
+    String unpinned = parentOf(root);
+    protect(unpinned, true);
     server.denylist.add(denied);
 
     assertTrue(String.valueOf(collect("purge-1")).contains(denied));
+    assertEquals(
+        Map.of(root, denied, unpinned, denied), server.heartbeat().collection().containing());
     assertEquals(Set.of(root), pins());
   }
 

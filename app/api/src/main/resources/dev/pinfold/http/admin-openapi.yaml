@@ -1064,6 +1064,15 @@ paths:
                   peer: {type: string, description: "A peer's ID, or `ipfs.add-api`."}
                   removed: {type: integer, description: The number of blocks that the collection has deleted.}
                   error: {type: [string, "null"], description: Null if the daemon has no denied block.}
+                  containing:
+                    type: array
+                    description: The daemon's pins that contain a denied block. The list ends at about 800.
+                    items:
+                      type: object
+                      properties:
+                        cid: {type: string}
+                        block: {type: string, description: One of the denied blocks in the pin.}
+                        owners: {type: array, items: {type: string}, description: "Up to 100 owners, or none for a manual pin."}
         default:
           $ref: "#/components/responses/Problem"
   /v1/tokens:

@@ -111,6 +111,9 @@ final class Wire {
       if (!collection.freed().isEmpty()) {
         collection.freed().forEach(gc.putArray("freed")::add);
       }
+      if (!collection.containing().isEmpty()) {
+        collection.containing().forEach(gc.putObject("containing")::put);
+      }
     }
     return node;
   }

@@ -99,11 +99,15 @@ public final class Collecting {
   }
 
   private Freed here(IpfsDaemon known) {
+    return here(known, new GuardedCollection(known.kubo()));
+  }
+
+  private Freed here(IpfsDaemon known, GuardedCollection collection) {
     requireAllowed(known);
     List<String> freed = new ArrayList<>();
     // Another collection would remove the guards of this one.
     known.collectionLock().lock();
-    try (GuardedCollection collection = new GuardedCollection(known.kubo())) {
+    try (collection) {
       protect(collection);
       collections.requireResumed();
       runUntilPaused(() -> collection.collect(freed::add));
@@ -204,9 +208,24 @@ public final class Collecting {
     if (!blocks.begin()) {
       return new Freed(identity.id(), identity.name(), new Outcome(0, List.of(), ""));
     }
-    Freed freed = here(known);
-    blocks.finish();
-    return freed;
+    GuardedCollection collection = new GuardedCollection(known.kubo());
+    Freed freed = here(known, collection);
+    List<String> left = blocks.finish();
+    if (left.isEmpty()) {
+      return freed;
+    }
+    try {
+      return new Freed(
+          identity.id(),
+          identity.name(),
+          new Outcome(
+              freed.outcome().removed(),
+              List.of(),
+              blocks.pinsContaining(left, collection),
+              DeniedBlocks.describe(left)));
+    } catch (InterruptedException e) {
+      throw interrupted(e);
+    }
   }
 
   /// Collects garbage on one peer and waits for it.

@@ -44,7 +44,7 @@ public final class GuardedCollection implements AutoCloseable {
   /// A root that is named again after this many others is read again.
   private static final int REMEMBERED_MAX = 100_000;
 
-  private record Root(String cid, boolean recursive) {}
+  record Root(String cid, boolean recursive) {}
 
   private final KuboClient daemon;
   private final Consumer<BlockChecker.Damage> onCorrupt;
@@ -126,6 +126,11 @@ public final class GuardedCollection implements AutoCloseable {
     if (root.recursive() && lacking.codec() != Cid.RAW && daemon.holds(marker(root.cid()), true)) {
       keepAllFor(root.cid());
     }
+  }
+
+  /// Returns the roots without a pin whose blocks this collection has kept.
+  Set<Root> protectedRoots() {
+    return protectedRoots;
   }
 
   /// Returns why a purge has to keep all blocks that no rule names, or null.

@@ -54,7 +54,7 @@ public final class GarbageCollections {
   /// The stored form of a request. `removed` and `error` are null until there is a result.
   private record Stored(Instant at, @Nullable Long removed, @Nullable String error) {}
 
-  private record Freed(List<String> cids) {}
+  private record Freed(List<String> cids, Map<String, String> containing) {}
 
   private static final RecordTable<Stored> REQUESTS =
       RecordTable.of(RecordKind.SERVER, Stored.class);
@@ -65,10 +65,17 @@ public final class GarbageCollections {
   ///
   /// @param removed the number of blocks removed
   /// @param freed the CIDs of some of those blocks
+  /// @param containing the pins that have kept a denied block in a purge, each with one such block
   /// @param error the reason for a failure; empty on success
-  public record Outcome(long removed, List<String> freed, String error) {
+  public record Outcome(
+      long removed, List<String> freed, Map<String, String> containing, String error) {
     public Outcome {
       freed = List.copyOf(freed);
+      containing = Map.copyOf(containing);
+    }
+
+    public Outcome(long removed, List<String> freed, String error) {
+      this(removed, freed, Map.of(), error);
     }
 
     /// Creates a failure that the server detected itself.
@@ -193,12 +200,11 @@ public final class GarbageCollections {
       return Outcome.failed("garbage collection timed out after " + LONGEST.toHours() + " hours");
     }
     Outcome outcome = asked.outcome();
-    return outcome == null
-        ? null
-        : new Outcome(
-            outcome.removed(),
-            FREED_BLOCKS.getOrDefault(registry, FREED + asked.key()).cids(),
-            outcome.error());
+    if (outcome == null) {
+      return null;
+    }
+    Freed freed = FREED_BLOCKS.getOrDefault(registry, FREED + asked.key());
+    return new Outcome(outcome.removed(), freed.cids(), freed.containing(), outcome.error());
   }
 
   /// Returns whether a collection is pending on one of the selected peers.
@@ -278,8 +284,9 @@ public final class GarbageCollections {
   private void end(Asked asked, Outcome outcome) {
     lock.lock();
     try {
-      if (!outcome.freed().isEmpty()) {
-        FREED_BLOCKS.put(registry, FREED + asked.key(), new Freed(outcome.freed()));
+      if (!outcome.freed().isEmpty() || !outcome.containing().isEmpty()) {
+        FREED_BLOCKS.put(
+            registry, FREED + asked.key(), new Freed(outcome.freed(), outcome.containing()));
       }
       keep(new Asked(asked.peer(), asked.id(), clock.instant(), outcome));
       ends++;

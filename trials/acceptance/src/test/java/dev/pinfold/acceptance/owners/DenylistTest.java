@@ -2,6 +2,7 @@ package dev.pinfold.acceptance.owners;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.pinfold.acceptance.fixtures.Await;
@@ -13,6 +14,7 @@ import dev.pinfold.acceptance.fixtures.PinfoldCommand;
 import dev.pinfold.acceptance.fixtures.Programs;
 import dev.pinfold.acceptance.fixtures.ServerProcess;
 import dev.pinfold.acceptance.fixtures.WebhookReceiver;
+import dev.pinfold.systems.Kubo;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,6 +22,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -157,6 +160,60 @@ class DenylistTest {
       assertEquals(
           List.of(), host.daemon().run("refs", "local").lines().filter(all::contains).toList());
     }
+  }
+
+  @Test
+  void aPurgeNamesThePinsThatContainADeniedBlockAndFailsUntilTheyAreGone() throws Exception {
+    try (IpfsHost host = IpfsHost.start("containing");
+        Kubo uploads = Kubo.start();
+        ServerProcess server =
+            ServerProcess.start(
+                "denylist-containing",
+                directory.resolve("data"),
+                "--set=denylist.files=" + file,
+                "--set=ipfs.add-api=" + uploads.api())) {
+      host.join(server);
+      byte[] stolen = "stolen".getBytes(UTF_8);
+      String leaf = host.add(stolen);
+      String node = host.daemon().add(stolen);
+      String withLeaf = host.daemon().add(stolen, "-w", "--stdin-name=a", "--cid-version=1");
+      String withNode = host.daemon().add(stolen, "-w", "--stdin-name=b");
+      String clean = host.daemon().add("clean".getBytes(UTF_8), "-w", "--stdin-name=c");
+      String manual = uploads.add(stolen, "-w", "--stdin-name=d");
+      uploads.run("pin", "add", manual);
+      Http alice = server.pinning(server.newOwner("alice"));
+      for (String cid : List.of(withLeaf, withNode, clean)) {
+        alice.post("/pins", "{\"cid\":\"" + cid + "\"}").expect(202);
+      }
+      Await.until("the pins", host::held, Set.of(withLeaf, withNode, clean)::equals);
+
+      deny(server, leaf, node);
+      assertEquals(
+          Set.of(
+              withLeaf + " contains the denied block " + leaf + "; owners: alice",
+              withNode + " contains the denied block " + node + "; owners: alice",
+              manual + " contains the denied block " + node + "; it has no request"),
+          cli(server, "purge", "--yes")
+              .expect(1)
+              .errors()
+              .lines()
+              .filter(line -> line.contains("contains the denied block"))
+              .collect(Collectors.toSet()));
+
+      deny(server, withLeaf, withNode, manual);
+      cli(server, "purge", "--yes").orFail();
+      assertEquals(Set.of(clean), host.held());
+      assertFalse(
+          host.daemon().hasBlock(leaf) || host.daemon().hasBlock(node) || uploads.hasBlock(node));
+    }
+  }
+
+  private void deny(ServerProcess server, String... cids) throws Exception {
+    for (String cid : cids) {
+      append(file, "/ipfs/" + cid);
+    }
+    String check = "/v1/denylist/check?path=" + cids[cids.length - 1];
+    Await.until("the reload", () -> server.admin().get(check).json().path("denied").asBoolean());
   }
 
   private static void append(Path list, String rule) throws IOException {

@@ -41,6 +41,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -325,28 +326,44 @@ public record DenylistResource(
         WhenEmpty.EMPTY_BODY,
         sink -> {
           if (!denylist.files().isEmpty()) {
-            collecting.purge(this::isLeftover, denylist::deniesBlock, new Results(sink));
+            collecting.purge(this::isLeftover, denylist::deniesBlock, new Results(this, sink));
           }
         });
   }
 
-  private record Results(ItemSink sink) implements Collecting.Listener {
+  private record Results(DenylistResource api, ItemSink sink) implements Collecting.Listener {
     @Override
     public void ended(Collecting.Freed freed) {
       String error = freed.outcome().error();
       sink.item(
           Json.document(
-              json ->
-                  json.beginObject()
-                      .text("peer", freed.peer())
-                      .number("removed", freed.outcome().removed())
-                      .text("error", error.isEmpty() ? null : error)
-                      .endObject()));
+              json -> {
+                json.beginObject()
+                    .text("peer", freed.peer())
+                    .number("removed", freed.outcome().removed())
+                    .text("error", error.isEmpty() ? null : error)
+                    .beginArray("containing");
+                new TreeMap<>(freed.outcome().containing())
+                    .forEach((cid, block) -> api.printContaining(cid, block, json));
+                json.endArray().endObject();
+              }));
     }
 
     @Override
     public void waiting() {
       sink.item(new byte[] {'\n'});
+    }
+  }
+
+  /// Agents supply both CIDs, so they may be invalid.
+  private void printContaining(String cid, String block, JsonWriter json) {
+    if (isValidAnd(_ -> true, cid) && isValidAnd(denylist::deniesBlock, block)) {
+      Pin pin = services.store().pin(Cid.parse(cid));
+      json.beginObject()
+          .text("cid", cid)
+          .text("block", block)
+          .texts("owners", pin == null ? List.of() : owners(pin))
+          .endObject();
     }
   }
 

@@ -148,9 +148,11 @@ record Heartbeat(Peer peer, HostReport host, @Nullable Told collection, Swarm sw
   private static Outcome outcome(Members collection, String error) {
     JsonValue freed = collection.object().optional("freed");
     List<String> cids = freed == null ? List.of() : freed.asTexts();
+    JsonValue containing = collection.object().optional("containing");
     return new Outcome(
         collection.number("removed", 0, 0, Long.MAX_VALUE),
         cids.stream().filter(cid -> cid.length() <= CID_CHARS_MAX).limit(FREED_MAX).toList(),
+        containing == null ? Map.of() : containing.asTextMap(),
         error);
   }
 

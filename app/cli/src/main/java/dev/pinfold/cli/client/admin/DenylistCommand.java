@@ -16,7 +16,10 @@ import dev.pinfold.cli.command.Table;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import picocli.CommandLine;
@@ -130,7 +133,7 @@ public final class DenylistCommand {
       description =
           "Lists the pins that the denylist denies. With --yes, also removes them for all owners,"
               + " runs a garbage collection on each daemon that has denied blocks, and exits with 1"
-              + " unless these blocks are gone from every daemon.",
+              + " unless these blocks are gone from every daemon. It names the other pins that contain them.",
       footer = {"", "Examples:", "  pinfold denylist purge", "  pinfold denylist purge --yes"})
   static final class Purge implements Callable<Integer> {
     @Mixin CommonOptions common = new CommonOptions();
@@ -157,7 +160,7 @@ public final class DenylistCommand {
       if (!yes) {
         output.note(
             cids.isEmpty()
-                ? "no pin is on the denylist"
+                ? "no pin is on the denylist; add --yes to check the blocks inside the pins too"
                 : "dry run; denied pins: " + cids.size() + "; add --yes to remove them");
         return ExitCode.DONE.number();
       }
@@ -172,7 +175,9 @@ public final class DenylistCommand {
         requests += removed.path("requests").asLong();
       }
       int remaining = awaitUnpins(admin, output, cids, timeout);
-      int unclean = deleteBlocks(admin, output);
+      SortedMap<String, JsonNode> containing = new TreeMap<>();
+      int unclean = deleteBlocks(admin, output, containing);
+      containing.values().forEach(pin -> printContaining(pin, output));
       output.note(
           Json.object(
               "pins",
@@ -182,7 +187,9 @@ public final class DenylistCommand {
               "still_pinned",
               remaining,
               "failed_daemons",
-              unclean),
+              unclean,
+              "containing_pins",
+              containing.size()),
           "removed pins: " + pins + "; removed requests: " + requests);
       if (remaining == 0 && unclean == 0) {
         return ExitCode.DONE.number();
@@ -190,20 +197,44 @@ public final class DenylistCommand {
       output.note(
           "the purge is incomplete; CIDs still pinned: "
               + remaining
+              + "; pins that contain denied blocks: "
+              + containing.size()
               + "; daemons that may have denied blocks: "
               + unclean
               + "; fix the cause and run it again (see docs/guides/denylist.md)");
       return ExitCode.NOT_FOUND.number();
     }
 
+    private static void printContaining(JsonNode pin, Output output) {
+      String owners = owners(pin);
+      output.note(
+          pin,
+          "%s contains the denied block %s; %s"
+              .formatted(
+                  pin.path("cid").asText(),
+                  pin.path("block").asText(),
+                  owners.isEmpty() ? "it has no request" : "owners: " + owners));
+    }
+
+    private static String owners(JsonNode pin) {
+      return pin.path("owners")
+          .valueStream()
+          .map(JsonNode::asText)
+          .collect(Collectors.joining(","));
+    }
+
     /// Deletes the denied blocks. Returns the number of daemons that may still have some.
-    private static int deleteBlocks(ApiClient admin, Output output) {
+    ///
+    /// @param containing receives the pins that contain one, by CID
+    private static int deleteBlocks(
+        ApiClient admin, Output output, Map<String, JsonNode> containing) {
       List<String> failed = new ArrayList<>();
       admin.lines(
           "POST",
           "/v1/denylist/collections",
           daemon -> {
             String peer = daemon.path("peer").asText();
+            daemon.path("containing").forEach(pin -> containing.put(pin.path("cid").asText(), pin));
             if (daemon.hasNonNull("error")) {
               failed.add(peer);
               output.note(peer + " may still have denied blocks: " + daemon.path("error").asText());
@@ -266,11 +297,7 @@ public final class DenylistCommand {
                 match,
                 cids.getLast(),
                 match.path("requests").asText(),
-                match
-                    .path("owners")
-                    .valueStream()
-                    .map(JsonNode::asText)
-                    .collect(Collectors.joining(",")),
+                owners(match),
                 rule(match),
                 String.valueOf(match.path("peers").size()));
           }
