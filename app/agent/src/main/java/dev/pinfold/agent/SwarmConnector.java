@@ -3,27 +3,35 @@ package dev.pinfold.agent;
 import dev.pinfold.agent.protocol.Heartbeat;
 import dev.pinfold.agent.session.DaemonMonitor;
 import dev.pinfold.agent.session.Signal;
+import dev.pinfold.base.Interval;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.base.Seldom;
 import dev.pinfold.content.kubo.DaemonProblem;
 import dev.pinfold.content.kubo.KuboClient;
+import dev.pinfold.content.kubo.PublicNetwork;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 
 /// Keeps the daemon connected to the daemons of the other peers. Without a DHT, as in most private
-/// networks, content replicates only over these connections. Thread-safe.
+/// networks, content replicates only over these connections. It also checks whether the daemon
+/// has peers on the public network. Thread-safe.
 final class SwarmConnector {
 
   private static final Logger LOG = System.getLogger(SwarmConnector.class.getName());
 
   /// Limits the interruptions that a request can cause by naming a neighbor as its origin.
   private static final Duration RECONNECT_PAUSE = Duration.ofMinutes(10);
+
+  /// A daemon is isolated after this many checks, one per interval, have found no public peer.
+  private static final int ISOLATED_CHECKS = 4;
 
   private final KuboClient daemon;
   private final DaemonMonitor watch;
@@ -39,17 +47,22 @@ final class SwarmConnector {
   private final Seldom throttle = new Seldom();
   private volatile Heartbeat.Neighbors neighbors = new Heartbeat.Neighbors("", List.of());
   private volatile List<String> connected = List.of();
+  private final Interval publicChecks;
 
-  /// @param onChange runs when the set of connected neighbors has changed
+  /// Written only by the thread in [#run].
+  private volatile int isolatedChecks;
+
+  /// @param onChange runs when the set of connected neighbors or the daemon's isolation has changed
   SwarmConnector(KuboClient daemon, DaemonMonitor watch, Duration interval, Runnable onChange) {
     this.daemon = daemon;
     this.watch = watch;
     this.interval = interval;
+    this.publicChecks = Interval.started(InstantSource.system(), interval);
     this.onChange = onChange;
   }
 
   Heartbeat.Swarm state() {
-    return new Heartbeat.Swarm(neighbors.version(), connected);
+    return new Heartbeat.Swarm(neighbors.version(), connected, isolatedChecks == ISOLATED_CHECKS);
   }
 
   void setNeighbors(Heartbeat.Neighbors changed) {
@@ -77,11 +90,27 @@ final class SwarmConnector {
       watch.awaitUp();
       try {
         check();
+        if (publicChecks.take()) {
+          checkPublicNetwork();
+        }
       } catch (ProblemException e) {
-        String line = "cannot list the daemon's swarm peers: " + DaemonProblem.text(e);
+        String line = "cannot check the daemon's swarm peers: " + DaemonProblem.text(e);
         throttle.say("list", more -> LOG.log(Level.INFO, line + more));
       }
       checkNow.await(interval);
+    }
+  }
+
+  private void checkPublicNetwork() {
+    Set<String> own =
+        neighbors.peers().stream().map(Heartbeat.Neighbor::id).collect(Collectors.toSet());
+    boolean before = state().isolated();
+    isolatedChecks =
+        PublicNetwork.of(daemon, own) == PublicNetwork.ISOLATED
+            ? Math.min(isolatedChecks + 1, ISOLATED_CHECKS)
+            : 0;
+    if (state().isolated() != before) {
+      onChange.run();
     }
   }
 

@@ -12,23 +12,29 @@ import dev.pinfold.content.kubo.DaemonProblem;
 import dev.pinfold.content.kubo.KuboClient;
 import dev.pinfold.content.kubo.KuboClient.PinKind;
 import dev.pinfold.content.kubo.KuboTimeouts;
+import dev.pinfold.content.kubo.PublicNetwork;
 import dev.pinfold.systems.Kubo;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// The client and answers that the daemon of the other tests does not give: Kubo's, slow ones,
 /// broken ones.
@@ -245,6 +251,49 @@ final class KuboAnswersTest {
       assertEquals("0.43.1", client.id().agentVersion());
     }
     assertEquals(2, calls.get());
+  }
+
+  /// The responses are scripted, because a real daemon with these settings would dial other hosts.
+  @ParameterizedTest
+  @CsvSource({
+    // Bootstrap, Routing.Type, the daemon's transport, its peer and that peer's address, the result
+    "auto, auto, tcp, other, /ip4/1.2.3.4/tcp/1, CONNECTED",
+    "auto, dhtclient, tcp, other, /dns4/host.invalid/tcp/1, CONNECTED",
+    "auto, auto, tcp, other, /ip4/10.0.0.1/tcp/1, ISOLATED",
+    "auto, auto, tcp, neighbor, /ip4/1.2.3.4/tcp/1, ISOLATED",
+    "/dnsaddr/host.invalid, dht, quic-v1, other, /ip6/::1/tcp/1, ISOLATED",
+    "/ip4/1.2.3.4/tcp/1, dht, tcp, other, /ip4/10.0.0.1/tcp/1, NOT_WANTED",
+    "/ip4/10.0.0.1/tcp/1, dht, quic-v1, other, /ip4/10.0.0.1/tcp/1, NOT_WANTED",
+    "auto, none, quic-v1, other, /ip4/10.0.0.1/tcp/1, NOT_WANTED",
+    "auto, delegated, quic-v1, other, /ip4/10.0.0.1/tcp/1, NOT_WANTED",
+    "auto, auto, tcp, , , NOT_WANTED"
+  })
+  void onlyADaemonThatIsConfiguredForThePublicNetworkIsIsolated(
+      String bootstrap,
+      String routing,
+      String transport,
+      @Nullable String peer,
+      @Nullable String address,
+      PublicNetwork expected) {
+    Iterator<String> settings =
+        List.of(bootstrap, routing, "https://conf.ipfs-mainnet.org/autoconf.json").iterator();
+    kubo.script(
+        "config", exchange -> exchange.send(200, "{\"Value\":\"" + settings.next() + "\"}"));
+    kubo.script(
+        "id", exchange -> exchange.send(200, "{\"Addresses\":[\"/ip6/::1/" + transport + "\"]}"));
+    kubo.script(
+        "swarm/peers",
+        exchange -> {
+          if (peer == null) {
+            exchange.send(500, "{\"Message\":\"this action must be run in online mode\"}");
+          } else {
+            exchange.send(
+                200, "{\"Peers\":[{\"Peer\":\"%s\",\"Addr\":\"%s\"}]}".formatted(peer, address));
+          }
+        });
+    try (KuboClient client = client(LONG)) {
+      assertEquals(expected, PublicNetwork.of(client, Set.of("neighbor")));
+    }
   }
 
   @Test

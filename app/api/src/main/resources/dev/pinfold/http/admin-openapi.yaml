@@ -5882,6 +5882,7 @@ components:
             version:
               type: string
               description: The daemon's version, such as `kubo/0.40.1/`. Empty if unknown.
+            isolated: {type: boolean, description: Whether the daemon is configured for the public IPFS network and has no peer there.}
             addresses:
               type: array
               items: {type: string}
@@ -6042,6 +6043,7 @@ components:
               type: array
               description: The IPFS peer IDs of the neighbors that the daemon is connected to.
               items: {type: string}
+            isolated: {type: boolean, description: Whether the daemon is configured for the public IPFS network and has no peer there.}
     WorkItem:
       type: object
       required: [cid, action, epoch, attempts]

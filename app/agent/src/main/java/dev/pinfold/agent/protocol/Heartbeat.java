@@ -150,7 +150,8 @@ public record Heartbeat(
   ///
   /// @param version the version of the last [Neighbors] received; empty before the first
   /// @param connected the IPFS peer ids of the neighbors that are connected
-  public record Swarm(String version, List<String> connected) {}
+  /// @param isolated whether the daemon should be on the public network, and has no peer there
+  public record Swarm(String version, List<String> connected, boolean isolated) {}
 
   /// The daemons that this peer's daemon should be connected to.
   public record Neighbors(String version, List<Neighbor> peers) {}

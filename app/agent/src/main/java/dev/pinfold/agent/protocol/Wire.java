@@ -92,7 +92,8 @@ final class Wire {
     }
     Heartbeat.Swarm swarm = heartbeat.swarm();
     if (swarm != null) {
-      ObjectNode links = node.putObject("swarm").put("version", swarm.version());
+      ObjectNode links =
+          node.putObject("swarm").put("version", swarm.version()).put("isolated", swarm.isolated());
       swarm.connected().forEach(links.putArray("connected")::add);
     }
     Heartbeat.Confirmation confirmation = heartbeat.confirmation();

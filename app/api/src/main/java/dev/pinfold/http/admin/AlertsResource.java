@@ -180,6 +180,13 @@ record AlertsResource(
         alerts.add(new Alert("peers", "daemon_down", peer.id(), peer.error()));
       } else if (!services.peers().isAlive(peer)) {
         alerts.add(new Alert("peers", "peer_silent", peer.id(), ""));
+      } else if (services.peers().mesh().isIsolated(peer)) {
+        alerts.add(
+            new Alert(
+                "peers",
+                "daemon_isolated",
+                peer.id(),
+                "the daemon has no peers on the public IPFS network; check its firewall and its bootstrap peers"));
       }
     }
   }

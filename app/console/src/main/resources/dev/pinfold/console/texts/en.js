@@ -119,6 +119,7 @@ export default {
   'alert.class_short_of_peers': 'a storage class has too few peers.',
   'alert.class_undefined': 'a storage class is in use, but is not declared.',
   'alert.daemon_down': 'the IPFS daemon is not responding.',
+  'alert.daemon_isolated': 'the IPFS daemon has no peers on the public network.',
   'alert.unpins_held': 'unpins are suspended after a restore until you release them.',
   'alert.restored_copy': 'this server is a restored copy, so webhooks and feeds are suspended.',
   'alert.usage_days_reopened': 'days that a wrong clock had closed were reopened.',

@@ -5,15 +5,18 @@ import dev.pinfold.content.kubo.DaemonProblem;
 import dev.pinfold.content.kubo.KuboClient;
 import dev.pinfold.content.kubo.KuboSettings;
 import dev.pinfold.content.kubo.KuboTimeouts;
+import dev.pinfold.content.kubo.PublicNetwork;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Checks the version of a Kubo daemon and the settings that Pinfold depends on. It uses only the
 /// libraries of the agent's package.
 public final class KuboCheck {
 
+  private static final String NETWORK = "Kubo network";
   private static final String PROVIDING = "Kubo providing";
   private static final String STORAGE = "Kubo storage";
   private static final String SYNC = "Kubo block sync";
@@ -32,7 +35,7 @@ public final class KuboCheck {
     try (KuboClient kubo = new KuboClient(api, authorization, KuboTimeouts.DEFAULT)) {
       List<Finding> findings = new ArrayList<>();
       findings.add(KuboVersion.judge("Kubo version", kubo.id().agentVersion()));
-      findings.addAll(examine(kubo.settings()));
+      findings.addAll(examine(kubo));
       return findings;
     } catch (ProblemException e) {
       return List.of(
@@ -43,9 +46,11 @@ public final class KuboCheck {
     }
   }
 
-  private static List<Finding> examine(KuboSettings settings) {
+  private static List<Finding> examine(KuboClient kubo) {
+    KuboSettings settings = kubo.settings();
     try {
       return List.of(
+          network(kubo),
           providing(settings),
           storage(settings),
           sync(settings),
@@ -58,8 +63,23 @@ public final class KuboCheck {
           Finding.warning(
               "Kubo settings",
               "cannot read the daemon's settings (" + e.problem().code() + ")",
-              "use an AuthSecret whose AllowedPaths include /api/v0/config"));
+              "use an AuthSecret whose AllowedPaths include /api/v0/config and /api/v0/swarm"));
     }
+  }
+
+  private static Finding network(KuboClient kubo) {
+    return switch (PublicNetwork.of(kubo, Set.of())) {
+      case NOT_WANTED -> Finding.ok(NETWORK, "the daemon is not configured for the public DHT");
+      case CONNECTED -> Finding.ok(NETWORK, "the daemon has peers on the public IPFS network");
+      case ISOLATED -> isolated(NETWORK);
+    };
+  }
+
+  static Finding isolated(String subject) {
+    return Finding.warning(
+        subject,
+        "the daemon has no peers on the public IPFS network",
+        "check its firewall and its bootstrap peers; see docs/operations/kubo.md");
   }
 
   private static Finding providing(KuboSettings settings) {

@@ -61,6 +61,10 @@ final class PeerCheck {
           "check that the daemon is running and that `pinfold agent --ipfs` points to its RPC"
               + " API");
     }
+    JsonValue isolated = ipfs.optional("isolated");
+    if (isolated != null && isolated.asBool()) {
+      return KuboCheck.isolated(subject);
+    }
     long failed = peer.required("placements").asObject().required("pin_error").asLong();
     return failed > 0
         ? Finding.warning(

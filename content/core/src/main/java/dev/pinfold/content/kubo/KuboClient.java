@@ -484,13 +484,20 @@ public final class KuboClient implements AutoCloseable {
 
   /// Returns the ids of the IPFS peers that the daemon is connected to.
   public Set<String> swarmPeers() {
+    return swarmConnections().stream().map(Connection::id).collect(Collectors.toSet());
+  }
+
+  /// A connection to an IPFS peer at a multiaddress.
+  record Connection(String id, String address) {}
+
+  List<Connection> swarmConnections() {
     JsonNode answer =
         rpc.object(RpcCall.of("swarm/peers"), Deadline.in(timeouts.quick()), SWARM_BYTES_MAX);
     return answer
         .path("Peers")
         .valueStream()
-        .map(peer -> peer.path("Peer").asText())
-        .collect(Collectors.toSet());
+        .map(peer -> new Connection(peer.path("Peer").asText(), peer.path("Addr").asText()))
+        .toList();
   }
 
   public KuboTimeouts timeouts() {

@@ -15,7 +15,7 @@ public final class DaemonMesh {
   /// Each daemon connects to this many others, so clusters up to that size form a full mesh.
   public static final int NEIGHBORS_MAX = 128;
 
-  private record Links(List<String> connected) {}
+  private record Links(List<String> connected, boolean isolated) {}
 
   private static final RecordTable<Links> LINKS =
       RecordTable.of(RecordKind.DAEMON_LINKS, Links.class);
@@ -42,11 +42,20 @@ public final class DaemonMesh {
   }
 
   /// Stores the IPFS peer ids of the neighbors that a peer's daemon is connected to.
-  public void report(String peer, List<String> connected) {
-    Links links = new Links(connected.stream().sorted().toList());
+  ///
+  /// @param isolated whether the daemon should be on the public network, and has no peer there
+  public void report(String peer, List<String> connected, boolean isolated) {
+    Links links = new Links(connected.stream().sorted().toList(), isolated);
     if (!links.equals(LINKS.get(registry, peer))) {
       LINKS.put(registry, peer, links);
     }
+  }
+
+  /// Returns whether a running daemon should be on the public network, and has no peer there.
+  public boolean isIsolated(Peer peer) {
+    return peers.isAlive(peer)
+        && peer.error().isEmpty()
+        && LINKS.getOrDefault(registry, peer.id()).isolated();
   }
 
   /// Returns the IPFS peer ids that a peer last reported as connected.

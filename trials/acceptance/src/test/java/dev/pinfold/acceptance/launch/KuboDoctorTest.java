@@ -125,6 +125,40 @@ class KuboDoctorTest {
   }
 
   @Test
+  void doctorAndAnAlertReportADaemonWithoutPublicPeers() throws Exception {
+    String warning = "no peers on the public IPFS network";
+    try (Kubo daemon = Kubo.start();
+        ServerProcess server =
+            ServerProcess.start(
+                "isolated", directory.resolve("data"), "--ipfs", daemon.api().toString())) {
+      assertShows(doctor(daemon), "not configured for the public DHT");
+
+      edit(daemon, "/Routing", routing -> routing.remove("Type"));
+      edit(daemon, "", config -> config.putArray("Bootstrap").add("auto"));
+      assertShows(doctor(daemon).expect(0), warning);
+      Await.until(
+          "the alert", () -> server.admin().get("/v1/alerts").body().contains("daemon_isolated"));
+      assertShows(
+          PinfoldCommand.run(
+              "doctor",
+              "--data",
+              server.data().toString(),
+              "--admin-listen",
+              server.admin().base().getAuthority(),
+              "--cluster-listen",
+              server.cluster().base().getAuthority(),
+              "--pinning-listen",
+              server.pinning().base().getAuthority()),
+          warning);
+
+      edit(daemon, "", config -> config.putArray("Bootstrap"));
+      Await.until(
+          "the alert ends",
+          () -> !server.admin().get("/v1/alerts").body().contains("daemon_isolated"));
+    }
+  }
+
+  @Test
   void peerListShowsTheVersionsOfTheDaemonAndTheAgent() throws Exception {
     try (Kubo daemon = Kubo.start();
         ServerProcess server =

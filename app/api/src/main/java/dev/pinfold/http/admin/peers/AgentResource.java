@@ -146,7 +146,7 @@ public final class AgentResource {
     PinChecks.Pending checks = work.takeChecks(peer);
     List<SpaceEstimates.Question> questions =
         body.has("estimates") ? work.estimates().heartbeat(peer, estimates(body)) : List.of();
-    peers.mesh().report(peer, swarm.connected());
+    peers.mesh().report(peer, swarm.connected(), swarm.isolated());
     exchange.json(
         Json.document(
             json -> {

@@ -24,7 +24,8 @@ record Heartbeat(Peer peer, HostReport host, @Nullable Told collection, Swarm sw
 
   /// @param version the version of the neighbor list that the agent has
   /// @param connected the IPFS peer ids of the neighbors that its daemon is connected to
-  record Swarm(String version, List<String> connected) {}
+  /// @param isolated whether the daemon should be on the public network, and has no peer there
+  record Swarm(String version, List<String> connected, boolean isolated) {}
 
   private static final int NAME_CHARS_MAX = 255;
   private static final int PEER_ID_CHARS_MAX = 128;
@@ -109,14 +110,15 @@ record Heartbeat(Peer peer, HostReport host, @Nullable Told collection, Swarm sw
   private static Swarm swarm(JsonObject body) {
     JsonValue value = body.optional("swarm");
     if (value == null) {
-      return new Swarm("", List.of());
+      return new Swarm("", List.of(), false);
     }
     return new Swarm(
         Members.of(value.asObject()).text("version", "", VERSION_CHARS_MAX),
         value.asObject().required("connected").asTexts().stream()
             .filter(id -> id.length() <= PEER_ID_CHARS_MAX)
             .limit(DaemonMesh.NEIGHBORS_MAX)
-            .toList());
+            .toList(),
+        Members.of(value.asObject()).bool("isolated", false));
   }
 
   private static String error(Members members, String otherwise) {

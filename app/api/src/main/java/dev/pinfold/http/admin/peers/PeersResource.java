@@ -153,6 +153,7 @@ public final class PeersResource {
         .text("down_since", down == null ? null : Rfc3339.format(down))
         .text("peer_id", peer.ipfsId())
         .text("version", peers.daemonVersion(peer.id()))
+        .bool("isolated", peers.mesh().isIsolated(peer))
         .texts("addresses", peer.ipfsAddresses())
         .number("free_bytes", peer.freeBytes())
         .number("repo_bytes", peer.repoBytes())
