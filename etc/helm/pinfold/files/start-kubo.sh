@@ -17,7 +17,6 @@ printf '%s\n' \
   'Addresses.API "/ip4/0.0.0.0/tcp/5001"' \
   'Addresses.Gateway "/ip4/0.0.0.0/tcp/8080"' \
   'Gateway.NoFetch true' \
-  'Datastore.HashOnRead true' \
   'Discovery.MDNS.Enabled false' \
   'Swarm.DisableNatPortMap true' \
   "${KUBO_CONFIG:-}" |

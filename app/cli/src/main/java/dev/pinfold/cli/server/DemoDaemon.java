@@ -64,7 +64,6 @@ final class DemoDaemon implements AutoCloseable {
       config.setAll((ObjectNode) JSON.readTree(Objects.requireNonNull(offline)));
     }
     config.withObjectProperty("Gateway").put("NoFetch", true).put("NoDNSLink", true);
-    config.withObjectProperty("Datastore").put("HashOnRead", true);
     config
         .putObject("Addresses")
         .put("API", ANY_PORT)

@@ -20,7 +20,6 @@ public final class KuboCheck {
   private static final String PROVIDING = "Kubo providing";
   private static final String STORAGE = "Kubo storage";
   private static final String SYNC = "Kubo block sync";
-  private static final String HASHING = "Kubo hashing";
   private static final String GATEWAY = "Kubo gateway";
   private static final String REPAIR = "Kubo block repair";
   private static final String KEY_CACHE_DEFAULT = "65536";
@@ -54,7 +53,6 @@ public final class KuboCheck {
           providing(settings),
           storage(settings),
           sync(settings),
-          hashing(settings),
           repair(settings),
           gateway(settings));
     } catch (ProblemException e) {
@@ -156,19 +154,6 @@ public final class KuboCheck {
     };
   }
 
-  private static Finding hashing(KuboSettings settings) {
-    if (settings.get("Datastore.HashOnRead", "false").equals("true")) {
-      return Finding.ok(
-          HASHING, "Datastore.HashOnRead is on: the daemon does not serve corrupt blocks");
-    }
-    return settings.list("Addresses.Gateway").isEmpty()
-        ? Finding.ok(HASHING, "Datastore.HashOnRead is off: only a scrub finds corrupt blocks")
-        : Finding.warning(
-            HASHING,
-            "Datastore.HashOnRead is off, so the daemon's gateway serves corrupt blocks, and caches keep them",
-            set("--json Datastore.HashOnRead true"));
-  }
-
   private static Finding gateway(KuboSettings settings) {
     List<String> listen = settings.list("Addresses.Gateway");
     if (listen.isEmpty()) {
@@ -180,7 +165,7 @@ public final class KuboCheck {
             GATEWAY, "Gateway.NoFetch is on; the gateway listens on " + String.join(", ", listen))
         : Finding.warning(
             GATEWAY,
-            "Gateway.NoFetch is off, so a request to the daemon's gateway can make it fetch from the network",
+            "Gateway.NoFetch is off, so reads from this daemon are slower, and a missing block delays the failover",
             set("--json Gateway.NoFetch true"));
   }
 

@@ -59,26 +59,21 @@ class KuboDoctorTest {
           "Routing.Type is none",
           "full at 10GB",
           "flatfs does not sync",
-          "HashOnRead is off",
           "scrub can overwrite");
 
       edit(daemon, "/Addresses", addresses -> addresses.put("Gateway", "/ip4/127.0.0.1/tcp/0"));
-      assertShows(doctor(daemon), "Gateway.NoFetch true", "Datastore.HashOnRead true");
+      assertShows(doctor(daemon), "Gateway.NoFetch true");
+      assertFalse(doctor(daemon).output().contains("HashOnRead"));
       edit(daemon, "/Gateway", gateway -> gateway.put("NoFetch", true));
 
       edit(daemon, "/Routing", routing -> routing.remove("Type"));
-      edit(daemon, "/Datastore", store -> store.put("StorageMax", "2TB").put("HashOnRead", true));
+      edit(daemon, "/Datastore", store -> store.put("StorageMax", "2TB"));
       edit(
           daemon,
           "/Datastore/Spec",
           spec -> spec.findParent("sync").put("sync", true).put("secretKey", SECRET));
       assertShows(
-          doctor(daemon),
-          "announce all blocks",
-          "is 2TB",
-          "syncs each block",
-          "HashOnRead is on",
-          "NoFetch is on");
+          doctor(daemon), "announce all blocks", "is 2TB", "syncs each block", "NoFetch is on");
 
       edit(daemon, "/Datastore", store -> store.put("BloomFilterSize", 1 << 20));
       assertShows(doctor(daemon), "Datastore.BlockKeyCacheSize 0");
