@@ -49,7 +49,7 @@ services:
 
   kubo:
     <<: *service
-    image: ${KUBO_IMAGE:-ipfs/kubo:v0.40.1}
+    image: ${KUBO_IMAGE:-ipfs/kubo:v0.43.1}
     network_mode: service:storage
     entrypoint: [sh, /start-kubo.sh]
     # The agent's health check covers the daemon.

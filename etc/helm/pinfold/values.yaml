@@ -42,7 +42,7 @@ agent:
     limits: {memory: 768Mi}
 
 kubo:
-  image: ipfs/kubo:v0.40.1
+  image: ipfs/kubo:v0.43.1
   # Keys and values for "ipfs config", which are applied at every start.
   config: {}
   resources:

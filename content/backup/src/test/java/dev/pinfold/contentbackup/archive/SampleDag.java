@@ -26,7 +26,10 @@ record SampleDag(Cid root, Map<Cid, byte[]> blocks) {
   static SampleDag of(int seed, int leaves, int leafBytes) {
     SplittableRandom random = new SplittableRandom(seed);
     Map<Cid, byte[]> children = new LinkedHashMap<>();
-    ByteBuffer list = ByteBuffer.allocate(2 + 41 * leaves).put((byte) 0x98).put((byte) leaves);
+    // Kubo 0.42 and later reject a length that is not in its shortest form.
+    byte[] head =
+        leaves < 24 ? new byte[] {(byte) (0x80 | leaves)} : new byte[] {(byte) 0x98, (byte) leaves};
+    ByteBuffer list = ByteBuffer.allocate(head.length + 41 * leaves).put(head);
     for (int i = 0; i < leaves; i++) {
       byte[] data = new byte[leafBytes];
       random.nextBytes(data);
