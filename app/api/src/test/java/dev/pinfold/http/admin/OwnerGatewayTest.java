@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.pinfold.base.access.TokenLimits;
 import dev.pinfold.http.auth.Principal;
 import dev.pinfold.http.auth.Right;
 import dev.pinfold.pins.egress.EgressBatch;
@@ -115,6 +116,28 @@ class OwnerGatewayTest {
     server.askAs(new Principal("alice", Right.PIN, true));
     String own = server.get(route + "a%20b").json().path("path").asText();
     assertTrue(own.startsWith(link + server.owners.require("alice").number() + "."), own);
+  }
+
+  @Test
+  void routes_duringARollingUpgrade_createOnlyWhatRelease100Serves() {
+    String cid = TestServer.cid("own");
+    server.beat("p", "one");
+    server.put("/v1/owners/alice/pins/" + cid, "{}");
+    patch(ALICE, "{'access':'restricted'}");
+    String hash = server.owners.tokens().issue("alice", "", null, null).token().hash();
+    Function<Right, JsonNode> link =
+        right -> {
+          server.askAs(new Principal("alice", right, true, null, hash, TokenLimits.NONE));
+          return server.get("/v1/pins/" + cid + "/link").json().path("path");
+        };
+
+    server.upgrading = true;
+    assertEquals(
+        "upgrade_incomplete", patch(ALICE, "{'host':'a.test','aliases':['b.test']}").code());
+    assertEquals(4, link.apply(Right.PIN).asText().split("\\.", -1).length);
+    assertTrue(link.apply(Right.READ).isNull());
+    server.upgrading = false;
+    assertEquals(5, link.apply(Right.READ).asText().split("\\.", -1).length);
   }
 
   @Test

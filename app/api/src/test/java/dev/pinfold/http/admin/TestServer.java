@@ -96,6 +96,9 @@ final class TestServer implements AutoCloseable {
   /// The number of upcoming batches that the store rejects because it is unavailable.
   final AtomicInteger unavailableBatches = new AtomicInteger();
 
+  /// Whether the store behaves as if servers of release 1.0.0 were still using it.
+  volatile boolean upgrading;
+
   final Mover mover;
 
   TestServer(Path directory) {
@@ -137,6 +140,11 @@ final class TestServer implements AutoCloseable {
   }
 
   private final class InterruptedStore extends ForwardingPinStore {
+    @Override
+    public boolean isUpgraded() {
+      return !upgrading && super.isUpgraded();
+    }
+
     @Override
     protected PinStore delegate() {
       return mover.serving().pins();

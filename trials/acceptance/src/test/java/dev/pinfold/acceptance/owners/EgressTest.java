@@ -292,6 +292,8 @@ class EgressTest {
   private void checkOwnerSettings() throws Exception {
     assertTrue(command("pin access " + large).contains(" " + reads(large) + " "));
     assertTrue(command("owner gateway alice --site site --host-name " + HOST).contains(small));
+    assertTrue(command("owner gateway alice --aliases a.test,b.test").contains("alias b.test"));
+    assertFalse(command("owner gateway alice --aliases=").contains("alias"));
     awaitSite("version 1");
     pin("/pins/" + siteRequest, daemon.add("version 2".getBytes(UTF_8)), "site");
     awaitSite("version 2");
