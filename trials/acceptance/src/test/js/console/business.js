@@ -172,7 +172,7 @@ await check('a webhook is created, fails, and is replayed', async () => {
   await tab.press('Copy', page.getByRole('dialog', { name: 'Signing secret' }))
   match(await clipboard(), /^whsec_/)
   await tab.turn(() => tab.confirm('Signing secret', 'Close'))
-  same(await page.locator('.chip').allInnerTexts().then(types => types.sort()), ['pin.available', 'pin.expired', 'pin.failed', 'pin.pinned', 'pin.unavailable', 'quota.exceeded'])
+  same(await page.locator('.chip').allInnerTexts().then(types => types.sort()), ['pin.available', 'pin.expired', 'pin.failed', 'pin.pinned', 'pin.unavailable', 'quota.exceeded', 'quota.warning'])
   accepts = false
   await tab.press('Send test')
   await tab.sees(/^Failed$/, tab.row('webhook.test'))

@@ -34,6 +34,8 @@ export class Content {
     /** The address for users. It uses the owner's host name, if there is one. */
     this.url = link.url
     this.expires = link.expires_at
+    /** The pin's CID in its default base. */
+    this.root = link.path.split(/[/?]/)[2]
   }
 
   /** Returns the headers and the first `most` bytes of a response. */

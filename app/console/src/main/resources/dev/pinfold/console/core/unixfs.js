@@ -82,13 +82,15 @@ function blocks (car) {
 }
 
 /**
- * Resolves a path in a CAR file that starts with the root block.
+ * Resolves a path in a CAR file that starts with the root block. Under a link that is signed for the path alone, the
+ * file starts with the path's own block instead.
  *
+ * @param {string} root the root's CID, as `cidText` formats it
  * @param {string[]} segments the path below the root
  * @returns {{cid: object, kind: 'file' | 'directory' | 'other', entries: object[], isComplete: boolean}} `isComplete` is
  *   false if the CAR file lacks a shard of the directory
  */
-export function resolve (car, segments) {
+export function resolve (car, root, segments) {
   const all = blocks(car)
   if (!all.length) throw malformed()
   const byDigest = new Map(all.map(({ cid, bytes }) => [cid.digest.join(), bytes]))
@@ -123,9 +125,12 @@ export function resolve (car, segments) {
     return node
   }
 
-  return segments.reduce((directory, segment) => {
+  // A redirect to a subdomain converts the root to version 1. Version 0 consists of the multihash alone.
+  const first = all[0].cid
+  const hasRoot = [first, { isV0: true, bytes: first.bytes.slice(-first.digest.length - 2) }].map(cidText).includes(root)
+  return (hasRoot ? segments : []).reduce((directory, segment) => {
     const entry = directory.entries.find(({ name }) => name === segment)
     if (!entry) throw malformed()
     return read(entry.cid)
-  }, read(all[0].cid))
+  }, read(first))
 }

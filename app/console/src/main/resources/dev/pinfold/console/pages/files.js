@@ -73,7 +73,7 @@ async function view (cid, segments) {
   const content = await Content.open(gateway, cid, segments)
   // Selects the blocks along the path, and then all shards of a directory or the first block of a file.
   const { bytes } = await content.read(LISTING_BYTES_MAX, { parameters: { format: 'car', 'dag-scope': 'entity', 'entity-bytes': '0:0' } })
-  const node = resolve(bytes, segments)
+  const node = resolve(bytes, content.root, segments)
   const isDirectory = node.kind === 'directory'
   return html`
     <section class="card ${isDirectory ? 'dense' : ''}">
