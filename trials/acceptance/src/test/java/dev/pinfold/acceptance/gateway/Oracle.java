@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
 final class Oracle {
   private static final int VERSIONS_MAX = 3;
   private static final int RULES_MAX = 6;
-  private static final int VALIDATORS = 100;
+  private static final int VALIDATORS = 500;
 
   /// The number of responses of each kind.
   final Map<String, Integer> counts = new TreeMap<>();
@@ -54,7 +54,10 @@ final class Oracle {
   private final OracleState state = new OracleState();
   private final Set<Kubo> killed = new HashSet<>();
   private final Map<Kubo, Set<String>> damaged = new HashMap<>();
-  private final @Nullable Validator[] validators = new Validator[VALIDATORS];
+
+  /// The entity tags of the latest first requests, oldest first.
+  private final List<Validator> validators = new ArrayList<>();
+
   private final List<Exchange> stale = new ArrayList<>();
 
   /// The places of this round's changes, which receive half of the requests.
@@ -146,16 +149,17 @@ final class Oracle {
 
   private void changeSettings() throws Exception {
     Owner rolledBack = state.owners.get((round + 2) % state.owners.size());
-    if (rolledBack.versions().size() > 1 && (round == 2 || random.nextInt(4) == 0)) {
+    boolean wanted = random.nextInt(4) == 0 || round == 2 || isLost(rolledBack.site().get());
+    if (wanted && rolledBack.versions().size() > 1) {
       unpin(rolledBack, rolledBack.versions().getLast());
     }
     Owner restricted = pickFrom(random, state.owners);
     for (Owner owner : state.owners) {
-      boolean wanted = owner.name().equals(restricted.name());
-      if (owner.restricted().get() != wanted) {
-        String access = wanted ? "restricted" : "public";
+      boolean closed = owner.name().equals(restricted.name());
+      if (owner.restricted().get() != closed) {
+        String access = closed ? "restricted" : "public";
         fleet.callOwner("PATCH", owner.name() + "/gateway", Map.of("access", access));
-        owner.restricted().set(wanted);
+        owner.restricted().set(closed);
       }
     }
     if (random.nextBoolean()) {
@@ -297,7 +301,7 @@ final class Oracle {
             null,
             null);
     killed.add(holder);
-    exchange(new Exchange(drawClient(random), download), holder::kill, 0);
+    exchange(new Exchange(drawClient(random), download), holder::kill);
     count("killed during a download");
   }
 
@@ -336,14 +340,15 @@ final class Oracle {
       WireClient client = drawClient(own);
       Place place = draw(pickFrom(own, state.owners), own);
       int slot = own.nextInt(VALIDATORS);
-      Validator validator = validators[own.nextInt(VALIDATORS)];
+      Validator validator = validators.isEmpty() ? null : validators.get(slot % validators.size());
       int choice = own.nextInt(100);
       if (choice < 2) {
         sendMalformed(client, place.version().root, own);
       } else if (choice < 20 && validator != null && isUnambiguous(validator)) {
-        exchange(new Exchange(client, DrawnRequest.revalidate(own, validator)), () -> {}, slot);
+        exchange(new Exchange(client, DrawnRequest.revalidate(own, validator)), () -> {});
       } else if (choice < 30 && validator != null) {
-        exchange(new Exchange(client, validator.request().withoutConditions(own)), () -> {}, slot);
+        exchange(
+            new Exchange(client, validators.getLast().request().withoutConditions(own)), () -> {});
       } else {
         if (own.nextBoolean()) {
           Place near = pickFrom(own, changed);
@@ -357,7 +362,11 @@ final class Oracle {
         }
         DrawnRequest request =
             DrawnRequest.draw(own, state.owners, place.owner(), place.version(), place.path());
-        exchange(new Exchange(client, request), () -> {}, slot);
+        Validator learned = exchange(new Exchange(client, request), () -> {});
+        if (learned != null) {
+          validators.add(learned);
+          validators.subList(0, Math.max(0, validators.size() - VALIDATORS)).clear();
+        }
       }
     }
   }
@@ -394,17 +403,15 @@ final class Oracle {
     while (!stale.isEmpty()) {
       Exchange next = stale.removeLast();
       int waiting = stale.size();
-      exchange(next, () -> {}, 0);
+      exchange(next, () -> {});
       if (stale.size() > waiting) {
         Thread.sleep(200);
       }
     }
   }
 
-  /// Sends a request and judges its response.
-  ///
-  /// @param slot where its entity tag is kept
-  private void exchange(Exchange exchange, Pause pause, int slot) throws Exception {
+  /// Sends a request and judges its response. Returns its entity tag, if the content is known.
+  private @Nullable Validator exchange(Exchange exchange, Pause pause) throws Exception {
     DrawnRequest request = exchange.request();
     WireClient client = exchange.client();
     List<Facts> current = facts(request, false);
@@ -416,17 +423,16 @@ final class Oracle {
       Expected expected = match(exchange, facts, response, differences);
       if (expected != null) {
         passed(exchange, expected, response, intactHolders(facts.version()));
-        if (response.status == 200 && expected.hasContent()) {
-          validators[slot] = new Validator(request, response.header("ETag"), expected.source);
-        }
-        return;
+        return expected.hasContent() && identifies(exchange, facts, response)
+            ? new Validator(request, response.header("ETag"), expected.source)
+            : null;
       }
     }
     if (recent.stream()
         .anyMatch(facts -> match(exchange, facts, response, new ArrayList<>()) != null)) {
       count("stale");
       stale.add(exchange);
-      return;
+      return null;
     }
     Facts facts = current.getFirst();
     String context =
@@ -438,6 +444,20 @@ final class Oracle {
                 facts.restricted(),
                 intactHolders(facts.version()));
     fault(response.status + " instead of " + differences.getFirst(), client, context, response);
+    return null;
+  }
+
+  /// Returns whether a response is a whole body that no other version of the site could have sent.
+  private boolean identifies(Exchange exchange, Facts facts, Response response) {
+    return response.status == 200
+        && response.complete
+        && exchange.request().method().equals("GET")
+        && roots(exchange.request(), true).stream()
+            .filter(root -> root.version() != facts.version())
+            .map(
+                root ->
+                    new Facts(root.version(), true, facts.restricted(), facts.linkKey(), List.of()))
+            .allMatch(other -> match(exchange, other, response, new ArrayList<>()) == null);
   }
 
   /// Returns the expectation that a response meets. Otherwise it adds the differences.

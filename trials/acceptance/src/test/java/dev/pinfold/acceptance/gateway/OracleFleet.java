@@ -33,8 +33,7 @@ import java.util.Map;
 import javax.net.ssl.SSLContext;
 
 /// A server whose gateway reads from real daemons, optionally behind nginx with the shipped
-/// configuration. The daemons do not verify blocks, and only the second has `NoFetch`. They are not
-/// connected, so a fetch never ends.
+/// configuration. The daemons do not verify blocks, and only the second has `NoFetch`.
 final class OracleFleet implements AutoCloseable {
   private static final JsonMapper JSON = new JsonMapper();
 
