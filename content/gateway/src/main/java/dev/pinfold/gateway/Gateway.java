@@ -134,6 +134,10 @@ public final class Gateway implements AutoCloseable {
     if (ReaderRequest.header(http, HttpHeader.VIA).contains(Holder.VIA)) {
       throw new Rejection(508, "this address belongs to Pinfold's gateway, not to a daemon");
     }
+    // Jetty accepts a negative length in HTTP/2.
+    if (ReaderRequest.header(http, HttpHeader.CONTENT_LENGTH).startsWith("-")) {
+      throw new Rejection(400, "Content-Length must not be negative");
+    }
     if (route(http, reply)) {
       return;
     }

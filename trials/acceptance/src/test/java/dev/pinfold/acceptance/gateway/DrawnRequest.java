@@ -265,20 +265,17 @@ record DrawnRequest(
         validator);
   }
 
-  /// Returns the headers of a request that every HTTP server must reject.
+  /// Returns headers that every HTTP server must reject.
   static List<String> malformedHeaders(Random random) {
-    String line =
-        pick(
-            random,
-            "X-Long: " + "x".repeat(random.nextInt(9_000, 40_000)),
-            "Cookie: " + "a=b; ".repeat(3_000) + "c=d",
-            "Bad Name: x",
-            "Range : bytes=0-1",
-            "X-Null: a\0b",
-            "Content-Length: -1",
-            "Content-Length: x",
-            "Host: other.test");
-    return List.of("Host: " + COMMON_HOST, line);
+    return List.of(
+        "X-Long: " + "x".repeat(random.nextInt(9_000, 40_000)),
+        "Cookie: " + "a=b; ".repeat(3_000) + "c=d",
+        "Bad Name: x",
+        "Range : bytes=0-1",
+        "X-Null: a\0b",
+        "Content-Length: -1",
+        "Content-Length: x",
+        "Host: other.test");
   }
 
   /// Returns a target that the gateway must reject.

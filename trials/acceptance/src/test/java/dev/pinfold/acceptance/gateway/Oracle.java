@@ -91,6 +91,12 @@ final class Oracle {
     Owner viewer = new Owner("video", fleet.newOwner("video"), video);
     pin(viewer, video);
     fleet.awaitReplicas(video.root);
+    // A short run would miss most of these combinations.
+    for (WireClient client : fleet.direct) {
+      for (String header : DrawnRequest.malformedHeaders(new Random(0))) {
+        sendMalformed(client, "/ipfs/" + video.root.cid(), header);
+      }
+    }
     for (round = 0; round < rounds; round++) {
       changed.clear();
       changeSettings();
@@ -343,7 +349,13 @@ final class Oracle {
       Validator validator = validators.isEmpty() ? null : validators.get(slot % validators.size());
       int choice = own.nextInt(100);
       if (choice < 2) {
-        sendMalformed(client, place.version().root, own);
+        Dag root = place.version().root;
+        if (own.nextInt(3) == 0) {
+          sendMalformed(client, DrawnRequest.malformedTarget(own, root), "Accept: */*");
+        } else {
+          sendMalformed(
+              client, "/ipfs/" + root.cid(), pickFrom(own, DrawnRequest.malformedHeaders(own)));
+        }
       } else if (choice < 20 && validator != null && isUnambiguous(validator)) {
         exchange(new Exchange(client, DrawnRequest.revalidate(own, validator)), () -> {});
       } else if (choice < 30 && validator != null) {
@@ -377,13 +389,8 @@ final class Oracle {
         || validator.source().getFirst().all().anyMatch(block -> block.size > 1);
   }
 
-  private void sendMalformed(WireClient client, Dag root, Random random) throws Exception {
-    boolean inTarget = random.nextInt(3) == 0;
-    String target = inTarget ? DrawnRequest.malformedTarget(random, root) : "/ipfs/" + root.cid();
-    List<String> headers =
-        inTarget
-            ? List.of("Host: " + DrawnRequest.COMMON_HOST)
-            : DrawnRequest.malformedHeaders(random);
+  private void sendMalformed(WireClient client, String target, String header) throws Exception {
+    List<String> headers = List.of("Host: " + DrawnRequest.COMMON_HOST, header);
     Response response = client.send("GET", target, headers, () -> {});
     client.close();
     // HTTP/2 may reject a malformed request by resetting its stream.
