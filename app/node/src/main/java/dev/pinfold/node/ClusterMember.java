@@ -173,7 +173,8 @@ final class ClusterMember implements Deployment, Tenant {
             new Apis.Callers(
                 _ -> null,
                 hash -> replica.peek(services -> services.owners().tokens().holding(hash)),
-                secret -> replica.peek(services -> services.sessions().token(secret))),
+                secret -> replica.peek(services -> services.sessions().token(secret)),
+                _ -> {}),
             process.budgets(),
             process.observer(),
             process.clock());

@@ -229,7 +229,7 @@ public final class Server implements AutoCloseable {
 
   /// Applies the settings that need no restart: credentials, certificates and logging. Logs the
   /// changed keys that do need one.
-  void take(NodeConfig changed) {
+  public void take(NodeConfig changed) {
     node.take(changed);
     Optional.ofNullable(node.documents()).ifPresent(documents -> documents.take(changed));
     certificates.watch(CertificateFiles.of(config, changed));

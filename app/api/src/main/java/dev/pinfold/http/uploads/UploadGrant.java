@@ -7,6 +7,7 @@ import dev.pinfold.http.auth.Right;
 import dev.pinfold.pins.records.Required;
 import dev.pinfold.pins.service.Owner;
 import dev.pinfold.pins.service.Owners;
+import dev.pinfold.pins.service.Tokens;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -19,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// @param query see [UploadSettings#parse]
 /// @param limits the limits of the creator's token
 /// @param readable whether the uploader may read the content, which a signed URL does not permit
+/// @param configuredToken the hash of the token in `admin.token-file`, if that is the creator
 record UploadGrant(
     int owner,
     String caller,
@@ -26,9 +28,11 @@ record UploadGrant(
     @Required String token,
     String query,
     TokenLimits limits,
-    @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean readable) {
+    @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean readable,
+    @Nullable String configuredToken) {
 
-  static UploadGrant of(Principal creator, Owner owner, String query, boolean readable) {
+  static UploadGrant of(
+      Principal creator, Owner owner, String query, boolean readable, Tokens tokens) {
     String token = Objects.requireNonNullElse(creator.tokenHash(), "");
     return new UploadGrant(
         owner.number(),
@@ -37,7 +41,8 @@ record UploadGrant(
         token,
         query,
         creator.limits(),
-        readable);
+        readable,
+        token.isEmpty() ? tokens.configuredHash() : null);
   }
 
   Principal principal() {
@@ -62,10 +67,14 @@ record UploadGrant(
     return found == null || found.number() != owner || found.leaving() ? null : found;
   }
 
-  /// @throws FailureException 410 if [#findOwner] finds none
+  /// Only a request compares the configured token. Servers reload it at different times, so a
+  /// mismatch is no reason to discard an upload.
+  ///
+  /// @throws FailureException 410 if [#findOwner] finds none, or the configured token has changed
   Owner requireOwner(Owners owners) {
     Owner found = findOwner(owners);
-    if (found == null) {
+    if (found == null
+        || (configuredToken != null && !configuredToken.equals(owners.tokens().configuredHash()))) {
       throw UploadErrors.revoked();
     }
     return found;

@@ -109,7 +109,7 @@ public final class UploadsResource {
     long length = parameters.number("length", 0, 0, Long.MAX_VALUE);
     Owner owner = owner(exchange, parameters.text("owner"));
     handler.checkEnabled();
-    UploadGrant grant = UploadGrant.of(exchange.principal(), owner, query, true);
+    UploadGrant grant = UploadGrant.of(exchange.principal(), owner, query, true, owners.tokens());
     if (isTus) {
       tus.create(
           exchange,
@@ -181,7 +181,10 @@ public final class UploadsResource {
     UploadSettings.parse(query).check(services.pins(), handler, owner);
     String base = links.base(exchange);
     String secret =
-        urls.create(UploadGrant.of(exchange.principal(), owner, query, false), bytesMax, expires);
+        urls.create(
+            UploadGrant.of(exchange.principal(), owner, query, false, owners.tokens()),
+            bytesMax,
+            expires);
     exchange.setHeader("Cache-Control", "no-store");
     exchange.answer(
         201,

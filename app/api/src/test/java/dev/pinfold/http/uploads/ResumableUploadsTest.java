@@ -328,7 +328,8 @@ class ResumableUploadsTest extends UploadFixture {
     Wish same = Wish.of(Cid.parse(cluster.pinned().getFirst()), PinSpec.DEFAULT, true);
     Owner bob = services.owners().create("bob", Quota.UNLIMITED);
     services.byteQuotas().set(bob, 1_000_000);
-    UploadGrant grant = new UploadGrant(bob.number(), "bob", true, "", "", TokenLimits.NONE, false);
+    UploadGrant grant =
+        new UploadGrant(bob.number(), "bob", true, "", "", TokenLimits.NONE, false, null);
     UploadRecord reserving =
         uploads.create(bob.number() + "-" + UploadSecrets.random(), grant, "secret", 400_000, "");
 

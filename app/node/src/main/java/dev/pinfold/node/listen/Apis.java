@@ -46,6 +46,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -78,10 +79,13 @@ public final class Apis {
 
   /// Looks up owners, tokens and sessions in the store. Each function returns null if there is no
   /// match.
+  ///
+  /// @param configured receives the token in `admin.token-file`, initially and after each reload
   public record Callers(
       Function<String, @Nullable Owner> byName,
       Function<String, @Nullable Token> byHash,
-      Function<String, byte @Nullable []> bySession) {}
+      Function<String, byte @Nullable []> bySession,
+      Consumer<@Nullable String> configured) {}
 
   /// The limiters that all APIs of a process share, across leader terms.
   public record Budgets(MemoryPool memory, AdmissionQueue admission, OwnerRateLimit rates) {
@@ -202,6 +206,7 @@ public final class Apis {
 
   private Authenticator operators(AdminConfig admin) {
     Secret secret = admin.token();
+    callers.configured().accept(secret == null ? null : secret.text());
     if (secret == null) {
       return new OpenAccess(
           new Principal(OPERATOR),

@@ -86,7 +86,8 @@ public record RoleApis(Apis policies, Map<String, Api> byName, @Nullable AdminAp
             new Apis.Callers(
                 services.owners()::find,
                 services.owners().tokens()::holding,
-                services.sessions()::token),
+                services.sessions()::token,
+                services.owners().tokens()::configure),
             store.buckets() == null
                 ? budgets
                 : new Apis.Budgets(

@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.Base64;
 import java.util.HashSet;
 import java.util.List;
@@ -35,11 +36,13 @@ class GatewayOwnersTest {
   private static final JsonMapper JSON = new JsonMapper();
   private static final String OPERATOR = "operator";
 
+  private Path directory;
   private Kubo daemon;
   private TestGateway gateway;
 
   @BeforeAll
   void start(@TempDir Path directory) throws Exception {
+    this.directory = directory;
     daemon = Kubo.startWithGateway();
     gateway =
         new TestGateway(
@@ -208,6 +211,56 @@ class GatewayOwnersTest {
     ask("DELETE tokens/" + brief.path("id").asText(), token, "");
     List.of(uploaded, signed, shown).forEach(link -> await(403, link));
     assertEquals(200, open(unrelated).getStatus());
+  }
+
+  @Test
+  void linksAndUploadUrls_ofTheConfiguredToken_endWhenItChanges() throws Exception {
+    String token = owner("rotated", "{'access':'restricted'}");
+    JsonNode own = upload("uploads", token, "rotated");
+    String path = "{'path':'" + own.path("cid").asText() + "'}";
+    JsonNode link = ask("POST owners/rotated/links", OPERATOR, path);
+    String url =
+        ask("POST upload-urls", OPERATOR, "{'owner':'rotated','bytes_max':99}")
+            .path("url")
+            .asText();
+    await(200, link);
+
+    gateway.reload("admin.token-file", Files.writeString(directory.resolve("u"), "new").toString());
+    try {
+      await(403, link);
+      Request form =
+          request("POST " + url, "")
+              .body(new StringRequestContent("multipart/form-data; boundary=b", form("late")));
+      assertEquals(410, form.send().getStatus());
+      assertEquals(200, open(own).getStatus());
+      assertEquals(200, open(ask("POST owners/rotated/links", "new", path)).getStatus());
+    } finally {
+      gateway.reload("admin.token-file", directory.resolve("t").toString());
+    }
+  }
+
+  @Test
+  void operatorToken_createdByALimitedOne_inheritsItsExpiryAndNetworks() throws Exception {
+    String body = "{'label':'guest','right':'administer'%s}";
+    JsonNode guest =
+        ask("POST tokens", OPERATOR, body.formatted(",'expires_in':'1h','networks':['127.0.0.1']"));
+    String secret = guest.path("token").asText();
+
+    JsonNode created = ask("POST tokens", secret, body.formatted(""));
+
+    assertEquals(
+        Instant.parse(guest.path("expires_at").asText()).toEpochMilli(),
+        Instant.parse(created.path("expires_at").asText()).toEpochMilli());
+    assertEquals(guest.path("networks"), created.path("networks"));
+    for (Map.Entry<String, Integer> more :
+        Map.of(",'expires_in':'2h'", 400, ",'networks':['127.0.0.2']", 403).entrySet()) {
+      String json = body.formatted(more.getKey()).replace('\'', '"');
+      Request request =
+          request("POST tokens", secret).body(new StringRequestContent("application/json", json));
+      assertEquals(more.getValue(), request.send().getStatus());
+    }
+    JsonNode host = ask("POST tokens", secret, "{'label':'host','right':'peer'}");
+    assertTrue(host.path("expires_at").isNull());
   }
 
   @Test

@@ -25,10 +25,11 @@ final class TestGateway implements AutoCloseable {
   final Server server;
   final HttpClient client = new HttpClient();
   private final Path denylist;
+  private final Map<String, String> all;
 
   TestGateway(Path directory, int instantPeers, Map<String, String> settings) throws Exception {
     denylist = Files.createFile(directory.resolve("test.deny"));
-    Map<String, String> all = new HashMap<>(settings);
+    all = new HashMap<>(settings);
     List.of("cluster", "pinning", "admin", "gateway")
         .forEach(api -> all.put(api + ".listen", "127.0.0.1:0"));
     all.put("data", directory.resolve("data").toString());
@@ -38,6 +39,12 @@ final class TestGateway implements AutoCloseable {
     server = Server.start(NodeConfig.read(null, Map.of(), all), instantPeers);
     client.setFollowRedirects(false);
     client.start();
+  }
+
+  /// Changes a setting of the running server.
+  void reload(String key, String value) {
+    all.put(key, value);
+    server.take(NodeConfig.read(null, Map.of(), all));
   }
 
   URI uri() {

@@ -184,7 +184,11 @@ public final class GatewayAccess {
   private boolean isUsable(String tokenHash, Predicate<TokenLimits> reachable) {
     return store.read(
         services -> {
-          Token token = services.owners().tokens().holding(tokenHash);
+          Tokens tokens = services.owners().tokens();
+          if (tokenHash.equals(tokens.configuredHash())) {
+            return true;
+          }
+          Token token = tokens.holding(tokenHash);
           return token != null && reachable.test(TokenLimits.of(token.right()));
         });
   }

@@ -39,7 +39,7 @@ public record SignedLink(
   /// Signs a link with the key of its owner.
   ///
   /// @param path the decoded segments below the root
-  /// @param tokenHash the hash of the stored token that the link must not outlast, or null
+  /// @param tokenHash the hash of the token that the link must not outlast, or null
   public static SignedLink sign(
       String key,
       int owner,

@@ -83,6 +83,9 @@ public final class Tokens {
   private final ReadCache cache;
   private final Enrollments enrollments;
 
+  /// The hash of the token in `admin.token-file`, which is not stored.
+  private volatile @Nullable String configured;
+
   Tokens(Owners owners, Registry registry, ReadCache cache, Clock clock, SecureRandom random) {
     this.cache = cache;
     this.enrollments = new Enrollments(registry, Peers.PEERS_MAX);
@@ -269,6 +272,17 @@ public final class Tokens {
     }
     Owner owner = owners.find(name);
     return owner == null || owner.leaving() ? null : token;
+  }
+
+  /// Sets the operator's token from the configuration. Links and upload URLs that were created with
+  /// an earlier one stop working.
+  public void configure(@Nullable String text) {
+    configured = text == null ? null : hash(text);
+  }
+
+  /// Returns the hash of the operator's token from the configuration, or null without one.
+  public @Nullable String configuredHash() {
+    return configured;
   }
 
   /// Returns the expiry of a credential that a token creates: `wanted`, unless the token expires

@@ -51,17 +51,9 @@ public final class DerivedTokens {
   ///     `too_many_tokens`, `token_not_found` if the creator has been revoked
   public Tokens.Issued issue(Token creator, String label, String right, @Nullable Instant expires) {
     String owner = Objects.requireNonNull(creator.owner());
-    Instant latest = creator.expires();
-    if (expires != null && latest != null && expires.toEpochMilli() > latest.toEpochMilli()) {
-      throw new ProblemException(
-          Problem.of(
-                  Problem.Kind.INVALID,
-                  ErrorCodes.TOKEN_OUTLASTS_CREATOR,
-                  "a token cannot expire later than the token that creates it")
-              .with("latest", latest.toString()));
-    }
+    Instant end = expiry(creator, expires);
     requireRoom(prune(owner));
-    Tokens.Issued issued = tokens.issue(owner, label, right, expires == null ? latest : expires);
+    Tokens.Issued issued = tokens.issue(owner, label, right, end);
     String hash = issued.token().hash();
     try {
       update(
@@ -83,6 +75,23 @@ public final class DerivedTokens {
       throw e;
     }
     return issued;
+  }
+
+  /// Returns the expiry of a token that `creator` creates.
+  ///
+  /// @param expires null to expire with the creator
+  /// @throws ProblemException `token_outlasts_creator`
+  public static @Nullable Instant expiry(Token creator, @Nullable Instant expires) {
+    Instant latest = creator.expires();
+    if (expires != null && latest != null && expires.toEpochMilli() > latest.toEpochMilli()) {
+      throw new ProblemException(
+          Problem.of(
+                  Problem.Kind.INVALID,
+                  ErrorCodes.TOKEN_OUTLASTS_CREATOR,
+                  "a token cannot expire later than the token that creates it")
+              .with("latest", latest.toString()));
+    }
+    return expires == null ? latest : expires;
   }
 
   private static void requireRoom(Map<String, String> creators) {

@@ -76,12 +76,8 @@ public final class TokensResource {
     Instant expires = body.end("expires_at", "expires_in", clock);
     Principal caller = exchange.principal();
     TokenLimits limits = limits(body);
-    if (caller.confined() && caller.limits().excludesAnyOf(limits)) {
-      throw Failure.of(
-              403,
-              ErrorCodes.RIGHT_MISSING,
-              "A token cannot create a token for a network or storage class that it may not use.")
-          .raise();
+    if (caller.confined()) {
+      requireWithin(caller, limits);
     }
     limits.classes().forEach(name -> pins.checkClass(owner, name));
     if (!caller.confined()) {
@@ -101,6 +97,16 @@ public final class TokensResource {
     Token creator = tokens.require(Objects.requireNonNull(caller.tokenHash()), owner.name());
     String stored = asked.word() + limits.inherit(caller.limits()).suffix();
     issued(exchange, derived.issue(creator, label, stored, expires), creator.hash());
+  }
+
+  private static void requireWithin(Principal caller, TokenLimits limits) {
+    if (caller.limits().excludesAnyOf(limits)) {
+      throw Failure.of(
+              403,
+              ErrorCodes.RIGHT_MISSING,
+              "A token cannot create a token for a network or storage class that it may not use.")
+          .raise();
+    }
   }
 
   private static TokenLimits limits(Members body) {
@@ -152,6 +158,14 @@ public final class TokensResource {
     Map<String, String> tags = PeersResource.tags(body);
     if (body.has("tags") && !right.equals(Token.PEER) && !right.equals(Right.JOIN.word())) {
       throw Members.invalid("$.right", right, "join or peer for a token with tags");
+    }
+    Principal caller = exchange.principal();
+    String creator = caller.tokenHash();
+    // Hosts use their tokens from other networks, and after the operator's token has expired.
+    if (creator != null && !right.equals(Token.PEER) && !right.equals(Right.JOIN.word())) {
+      requireWithin(caller, limits);
+      limits = limits.inherit(caller.limits());
+      expires = DerivedTokens.expiry(tokens.require(creator, null), expires);
     }
 
     Tokens.Issued made =

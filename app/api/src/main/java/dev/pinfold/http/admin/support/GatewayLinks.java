@@ -56,7 +56,11 @@ public final class GatewayLinks {
   /// Returns the hash of the token on which the caller's links depend. Servers of release 1.0.0
   /// reject such links, so this is null during a rolling upgrade.
   private @Nullable String tokenOf(Principal caller) {
-    return services.store().isUpgraded() ? caller.tokenHash() : null;
+    if (!services.store().isUpgraded()) {
+      return null;
+    }
+    String stored = caller.tokenHash();
+    return stored != null ? stored : services.owners().tokens().configuredHash();
   }
 
   /// Returns the link to show to a reader. It is signed if the owner is restricted and the reader
