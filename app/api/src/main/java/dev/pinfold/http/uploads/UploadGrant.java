@@ -1,6 +1,5 @@
 package dev.pinfold.http.uploads;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import dev.pinfold.base.access.TokenLimits;
 import dev.pinfold.http.auth.Principal;
 import dev.pinfold.http.auth.Right;
@@ -28,7 +27,7 @@ record UploadGrant(
     @Required String token,
     String query,
     TokenLimits limits,
-    @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean readable,
+    boolean readable,
     @Nullable String configuredToken) {
 
   static UploadGrant of(

@@ -53,6 +53,8 @@ class ConnectionsTest {
     try (Served served = Served.routes(ConnectionsTest::threeConnections, this::routes);
         RawClient longest = served.connect()) {
       assertEquals(204, longest.ask("GET", "/").status());
+      // The server marks a connection as idle after the response, which a client cannot observe.
+      Thread.sleep(500);
       try (RawClient second = served.connect();
           RawClient third = served.connect()) {
         assertEquals(204, second.ask("GET", "/").status());
