@@ -113,7 +113,6 @@
     <bouncycastle.version>1.87</bouncycastle.version>
     <commons-codec.version>1.21.0</commons-codec.version>
     <commons-compress.version>1.28.0</commons-compress.version>
-    <tika.version>3.3.3</tika.version>
     <commons-io.version>2.22.0</commons-io.version>
     <java-jwt.version>4.5.2</java-jwt.version>
     <standardwebhooks.version>1.3.0</standardwebhooks.version>

@@ -94,7 +94,7 @@ final class ConnectionPool implements AutoCloseable {
   void failed(Holder holder, String reason) {
     failures.increment();
     seldom.say(
-        "",
+        holder.toString(),
         more ->
             LOG.log(
                 System.Logger.Level.WARNING,

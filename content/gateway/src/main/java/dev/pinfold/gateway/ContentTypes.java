@@ -7,11 +7,10 @@ import com.fasterxml.jackson.core.async.ByteArrayFeeder;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import dev.pinfold.model.Cid;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.UncheckedIOException;
+import java.util.Locale;
+import java.util.Map;
 import java.util.function.Supplier;
-import org.apache.tika.metadata.Metadata;
 import org.eclipse.jetty.http.MimeTypes;
 
 /// Chooses the media type of a file from its extension, or else from its first bytes.
@@ -23,6 +22,25 @@ final class ContentTypes {
 
   private static final int CACHED_MAX = 10_000;
   private static final JsonFactory JSON = new JsonFactory();
+
+  private static final String OFFICE = "application/vnd.openxmlformats-officedocument.";
+
+  /// The extensions that Jetty lacks and whose files have no signature of their own.
+  private static final Map<String, String> EXTENSIONS =
+      Map.ofEntries(
+          Map.entry("md", "text/markdown"),
+          Map.entry("vtt", "text/vtt"),
+          Map.entry("ics", "text/calendar"),
+          Map.entry("webmanifest", "application/manifest+json"),
+          Map.entry("gltf", "model/gltf+json"),
+          Map.entry("m3u8", "application/vnd.apple.mpegurl"),
+          Map.entry("mpd", "application/dash+xml"),
+          Map.entry("rss", "application/rss+xml"),
+          Map.entry("atom", "application/atom+xml"),
+          Map.entry("epub", "application/epub+zip"),
+          Map.entry("docx", OFFICE + "wordprocessingml.document"),
+          Map.entry("xlsx", OFFICE + "spreadsheetml.sheet"),
+          Map.entry("pptx", OFFICE + "presentationml.presentation"));
 
   private final Cache<Cid, String> sniffed;
 
@@ -36,6 +54,9 @@ final class ContentTypes {
   /// @param start returns the first [#SNIFFED_BYTES] of the file
   String of(String name, Cid file, Supplier<byte[]> start) {
     String type = MimeTypes.DEFAULTS.getMimeByExtension(name);
+    if (type == null && name.contains(".")) {
+      type = EXTENSIONS.get(name.substring(name.lastIndexOf('.') + 1).toLowerCase(Locale.ROOT));
+    }
     if (type == null) {
       type = sniffed.getIfPresent(file);
     }
@@ -48,16 +69,8 @@ final class ContentTypes {
   }
 
   private static String sniff(byte[] start) {
-    try {
-      String type =
-          org.apache.tika.mime.MimeTypes.getDefaultMimeTypes()
-              .detect(new ByteArrayInputStream(start), new Metadata())
-              .getBaseType()
-              .toString();
-      return type.startsWith("text/") && startsAsJson(start) ? "application/json" : type;
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    String type = Signatures.typeOf(start);
+    return type.equals("text/plain") && startsAsJson(start) ? "application/json" : type;
   }
 
   /// JSON has no signature, and the metadata of tokens is usually pinned without a name.

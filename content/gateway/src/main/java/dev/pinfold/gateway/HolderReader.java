@@ -4,12 +4,15 @@ import dev.pinfold.base.LogText;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.content.blocks.BlockDecoder;
 import dev.pinfold.content.car.CarReader;
+import dev.pinfold.gateway.dag.Blocks;
+import dev.pinfold.gateway.dag.FilePart;
 import dev.pinfold.gateway.holders.Holder;
 import dev.pinfold.model.Cid;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.ByteBuffer;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -17,9 +20,9 @@ import org.jspecify.annotations.Nullable;
 /// Reads the blocks of one response from their holders, and verifies each. If a holder fails, or
 /// lacks an intact copy of a block, the next one continues.
 ///
-/// A block normally costs one request. After [#expect], blocks come from one CAR response instead,
-/// for as long as that delivers what is read next. Such a stream is only an optimization: whatever
-/// ends it, the block is requested again alone.
+/// A block normally costs one request. After [#expect] or [#expectParts], blocks come from one
+/// response instead, for as long as that delivers what is read next. Such a stream is only an
+/// optimization: whatever ends it, the block is requested again alone.
 final class HolderReader implements AutoCloseable {
 
   /// Eight times the largest block that daemons exchange.
@@ -42,9 +45,12 @@ final class HolderReader implements AutoCloseable {
   private @Nullable Holder holder;
 
   private @Nullable HolderConnection connection;
-  private @Nullable CarReader stream;
+  private @Nullable BlockStream stream;
   private CarReader.@Nullable Section upcoming;
   private @Nullable Rejection failure;
+
+  /// False once a [LeafStream] has been rejected or has failed a hash.
+  private boolean rebuildsLeaves = true;
 
   HolderReader(ConnectionPool pool, RootSources sources, Reservation memory) {
     this.pool = pool;
@@ -75,9 +81,10 @@ final class HolderReader implements AutoCloseable {
 
   /// With `only-if-cached`, a daemon does not fetch. It costs a lookup, which `NoFetch` spares.
   private byte @Nullable [] request(Holder daemon, Cid cid) {
+    String cachedOnly = daemon.noFetch() ? "" : "Cache-Control: only-if-cached\r\n";
     try {
       HolderConnection.Head head =
-          send(daemon, Cid.v1(Cid.RAW, cid.multihash()) + "?format=raw", !daemon.noFetch());
+          send(daemon, Cid.v1(Cid.RAW, cid.multihash()) + "?format=raw", cachedOnly);
       if (head.status() == 200) {
         reserve(head.length() < 0 ? BLOCK_BYTES_MAX : head.length());
         return verified(daemon, cid, current().readBody(BLOCK_BYTES_MAX));
@@ -112,31 +119,67 @@ final class HolderReader implements AutoCloseable {
     return null;
   }
 
-  /// Starts a stream of the blocks below a CID, unless one is in progress. A daemon fetches the
-  /// blocks that a CAR response lacks, so it must have `NoFetch` or a complete replica.
+  /// Starts a stream of the blocks below a CID, unless one is in progress.
   void expect(Cid cid, String selector) {
-    if (isStreaming()) {
+    Holder daemon = streamSource(cid);
+    if (daemon == null) {
       return;
     }
-    Holder daemon = holder == null ? sources.next(cid, Set.of()) : holder;
-    if (daemon == null || !(daemon.noFetch() || sources.hasWhole(daemon))) {
-      return;
-    }
-    holder = daemon;
     try {
-      if (send(daemon, cid + "?format=car&" + selector, false).status() != 200) {
+      if (send(daemon, cid + "?format=car&" + selector, "").status() != 200) {
         release();
         return;
       }
-      CarReader car = CarReader.open(current().body());
-      stream = car;
-      upcoming = car.next();
-      if (isUpcoming(cid)) {
+      stream = new BlockStream.Car(CarReader.open(current().body()));
+      if (isStreaming() && isUpcoming(cid)) {
         takeUpcoming();
       }
     } catch (IOException | ProblemException e) {
       endStream(e);
     }
+  }
+
+  /// See [Blocks#expectParts]. Inner nodes need no stream, because each has about 174 leaves.
+  boolean expectParts(Cid node, long offset, List<FilePart> parts) {
+    if (rebuildsLeaves && parts.getFirst().size() > LeafStream.LEAF_BYTES_MAX) {
+      return true;
+    }
+    if (!rebuildsLeaves
+        || parts.stream().anyMatch(part -> part.size() > LeafStream.LEAF_BYTES_MAX)) {
+      return false;
+    }
+    Holder daemon = streamSource(node);
+    if (daemon == null) {
+      return true;
+    }
+    long last = offset + parts.stream().mapToLong(FilePart::size).sum() - 1;
+    try {
+      // The name spares the daemon the detection of a type.
+      String range = "Range: bytes=" + offset + "-" + last + "\r\n";
+      if (send(daemon, node + "?filename=f.bin", range).status() / 100 == 2) {
+        stream = new LeafStream(current().body(), parts);
+      } else {
+        rebuildsLeaves = false;
+        release();
+      }
+    } catch (IOException e) {
+      endStream(e);
+    }
+    return rebuildsLeaves;
+  }
+
+  /// Selects the holder for a new stream, or returns null. A daemon fetches the blocks that such a
+  /// response lacks, so it must have `NoFetch` or a complete replica.
+  private @Nullable Holder streamSource(Cid cid) {
+    if (isStreaming()) {
+      return null;
+    }
+    Holder daemon = holder == null ? sources.next(cid, Set.of()) : holder;
+    if (daemon == null || !(daemon.noFetch() || sources.hasWhole(daemon))) {
+      return null;
+    }
+    holder = daemon;
+    return daemon;
   }
 
   /// Returns whether a stream has another block.
@@ -159,16 +202,23 @@ final class HolderReader implements AutoCloseable {
   }
 
   private byte[] takeUpcoming() throws IOException {
-    long bytes = Objects.requireNonNull(upcoming).bytes();
+    CarReader.Section section = Objects.requireNonNull(upcoming);
     upcoming = null;
-    reserve(bytes);
-    return Objects.requireNonNull(stream).data((int) bytes);
+    reserve(section.bytes());
+    return Objects.requireNonNull(stream).data(section);
   }
 
   private byte @Nullable [] fromStream(Cid cid, Set<Holder> tried) {
     Holder daemon = Objects.requireNonNull(holder);
     try {
-      if (isUpcoming(cid)) {
+      if (isUpcoming(cid) && stream instanceof LeafStream) {
+        byte[] block = takeUpcoming();
+        if (BlockDecoder.matches(cid, block)) {
+          return block;
+        }
+        // Only the stored block can show whether the daemon has damage.
+        rebuildsLeaves = false;
+      } else if (isUpcoming(cid)) {
         byte[] block = verified(daemon, cid, takeUpcoming());
         if (block != null) {
           return block;
@@ -200,14 +250,16 @@ final class HolderReader implements AutoCloseable {
   }
 
   /// Kubo makes no DNSLink lookup for a host that is an IP address.
-  private HolderConnection.Head send(Holder daemon, String target, boolean onlyIfCached)
+  private HolderConnection.Head send(Holder daemon, String target, String headers)
       throws IOException {
     String request =
         "GET /ipfs/"
             + target
             + " HTTP/1.1\r\nHost: 127.0.0.1\r\nVia: "
             + Holder.VIA
-            + (onlyIfCached ? "\r\nCache-Control: only-if-cached\r\n\r\n" : "\r\n\r\n");
+            + "\r\n"
+            + headers
+            + "\r\n";
     URI url = daemon.url();
     connection = pool.reuse(url);
     if (connection != null) {

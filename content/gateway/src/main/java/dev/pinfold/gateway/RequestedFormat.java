@@ -63,13 +63,22 @@ record RequestedFormat(Format format, Map<String, String> parameters, boolean ne
       for (Format format : Format.values()) {
         if (format != Format.DEFAULT && range.contains(format.type)) {
           Map<String, String> parameters = new HashMap<>();
-          if (HttpField.getValueParameters(range, parameters).strip().equals(format.type)) {
+          if (typeOf(range, parameters).equals(format.type)) {
             return new RequestedFormat(format, parameters, true);
           }
         }
       }
     }
     return DEFAULT;
+  }
+
+  /// Returns an empty string for a malformed media range, which then selects no format.
+  private static String typeOf(String range, Map<String, String> parameters) {
+    try {
+      return HttpField.getValueParameters(range, parameters).strip();
+    } catch (IllegalArgumentException _) {
+      return "";
+    }
   }
 
   /// Returns the query parameters that select this format without `Accept`.

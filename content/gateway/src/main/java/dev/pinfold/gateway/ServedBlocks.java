@@ -2,9 +2,11 @@ package dev.pinfold.gateway;
 
 import dev.pinfold.gateway.dag.Blocks;
 import dev.pinfold.gateway.dag.DagPath;
+import dev.pinfold.gateway.dag.FilePart;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Multihash;
 import dev.pinfold.pins.access.AccessDecision.Grant;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -85,6 +87,11 @@ final class ServedBlocks implements Blocks, AutoCloseable {
     if (!request.isHead()) {
       holders().expect(cid, selector);
     }
+  }
+
+  @Override
+  public boolean expectParts(Cid node, long offset, List<FilePart> parts) {
+    return request.isHead() || holders().expectParts(node, offset, parts);
   }
 
   @Override

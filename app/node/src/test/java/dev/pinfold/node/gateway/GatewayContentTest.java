@@ -1,6 +1,7 @@
 package dev.pinfold.node.gateway;
 
 import static dev.pinfold.node.gateway.TestGateway.POLL;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -13,17 +14,18 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.pinfold.model.Cid;
 import dev.pinfold.systems.Kubo;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.Stream;
+import org.eclipse.jetty.client.CompletableResponseListener;
 import org.eclipse.jetty.client.ContentResponse;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -31,6 +33,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Reads from two Kubo daemons. The first has `NoFetch` off, and both have `HashOnRead` off, as by
 /// default.
@@ -239,6 +243,103 @@ class GatewayContentTest {
     }
   }
 
+  /// Stores bytes on both daemons, and returns the path of their pin.
+  private String pinFile(byte[] content, String options) throws IOException {
+    Path file = Files.write(Files.createTempFile(directory, "file", ""), content);
+    String cid = "";
+    for (Kubo daemon : daemons) {
+      cid = daemon.run(("add -Q --pin=false " + options + " " + file).split(" ")).strip();
+    }
+    return gateway.pin(cid, "");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "--cid-version=0",
+        "--cid-version=1 --chunker=rabin",
+        "--cid-version=0 --trickle --chunker=size-16384",
+        "--cid-version=1 --trickle --chunker=size-16384",
+        "--cid-version=0 --chunker=size-4096",
+        "--cid-version=1 --chunker=size-16384 --hash=blake3"
+      })
+  void get_fileInAnyLayout_returnsItsBytesAndBlamesNoHolder(String layout) throws Exception {
+    byte[] content = new byte[6_000_001];
+    random.nextBytes(content);
+    String path = pinFile(content, layout);
+    long failures = gateway.metric("holder_failures");
+
+    for (int i = 0; i < 6; i++) {
+      int from = i == 0 ? 0 : random.nextInt(content.length / 2);
+      int to = i == 0 ? content.length : from + 1 + random.nextInt(content.length / 2);
+      byte[] body =
+          new CompletableResponseListener(
+                  gateway
+                      .client
+                      .newRequest(gateway.uri())
+                      .path(path)
+                      .headers(fields -> fields.put("Range", "bytes=" + from + "-" + (to - 1))),
+                  content.length)
+              .send()
+              .get()
+              .getContent();
+      assertArrayEquals(Arrays.copyOfRange(content, from, to), body, from + "-" + to);
+    }
+    assertEquals(failures, gateway.metric("holder_failures"));
+  }
+
+  @Test
+  void get_mediaWithoutAnExtension_hasTheTypeThatKuboSends() throws Exception {
+    List<String> starts =
+        List.of(
+            "\211PNG\r\n\032\n",
+            "\377\330\377\340",
+            "RIFF\0\1\0\0WEBPVP8 ",
+            "RIFF\0\1\0\0WAVEfmt ",
+            "RIFF\0\1\0\0AVI LIST",
+            "\0\0\0 ftypisom\0\0\2\0isomiso2avc1mp41",
+            "\0\0\0\034ftypavif",
+            "\0\0\0\030ftypheic",
+            "\0\0\0\034ftypM4A ",
+            "\0\0\0\024ftypqt  ",
+            "\032E\337\243\237B\206\201\1B\367\201\1B\202\204webm",
+            "\032E\337\243\243B\206\201\1B\202\210matroska",
+            "OggS\0\2" + "\0".repeat(22) + "OpusHead",
+            "fLaC\0\0\0\"",
+            "ID3\4",
+            "glTF\2\0\0\0",
+            "wOF2",
+            "\0asm\1",
+            "\037\213\010",
+            "\1\2\3");
+    Path root = Files.createTempDirectory(directory, "media");
+    for (int i = 0; i < starts.size(); i++) {
+      Files.writeString(root.resolve("f" + i), starts.get(i) + "\0".repeat(64), ISO_8859_1);
+    }
+    String cid = "";
+    for (Kubo daemon : daemons) {
+      cid = daemon.run("add", "-Q", "-r", "--pin=false", root.toString()).strip();
+    }
+    String path = gateway.pin(cid, "");
+
+    List<String> expected = new ArrayList<>();
+    List<String> actual = new ArrayList<>();
+    for (int i = 0; i < starts.size(); i++) {
+      URI direct = daemons.getFirst().gateway().resolve(path + "/f" + i);
+      expected.add(gateway.client.GET(direct).getHeaders().get("Content-Type"));
+      actual.add(gateway.get(path + "/f" + i).getHeaders().get("Content-Type"));
+    }
+    assertEquals(expected, actual);
+  }
+
+  @Test
+  void get_textWithAWebExtension_hasItsRegisteredType() throws Exception {
+    String root = pinned("a.vtt", "WEBVTT", "app.WebManifest", "{}");
+    assertEquals("text/vtt", gateway.get(root + "/a.vtt").getMediaType());
+    assertEquals(
+        "application/manifest+json", gateway.get(root + "/app.WebManifest").getMediaType());
+  }
+
   @Test
   void get_directPin_servesItsBlockAndFetchesNothing() throws Exception {
     String cid = store("a.txt", "below a direct pin");
@@ -296,33 +397,35 @@ class GatewayContentTest {
     assertEquals(200, status(root + "/dir/y"));
   }
 
-  @Test
-  void get_damagedReplicas_continuesOnAnIntactOneOrAborts() throws Exception {
+  /// Each format has its own file, because the first read of a damaged block starts its repair.
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "",
+        "?format=car",
+        "?format=car&dag-scope=entity&entity-bytes=9:-9",
+        "?format=tar"
+      })
+  void get_damagedReplicas_continuesOnAnIntactOneOrAborts(String query) throws Exception {
     List<String> chunks = Stream.generate(this::chunk).limit(40).toList();
     // The last block is a duplicate, which a complete CAR file omits.
     String file = pinned("large", String.join("", chunks) + chunks.getFirst()) + "/large";
-    Map<String, byte[]> intact = new LinkedHashMap<>();
-    for (String query :
-        List.of("?format=car", "?format=car&dag-scope=entity&entity-bytes=9:-9", "")) {
-      intact.put(file + query, gateway.get(file + query).getContent());
-    }
+    byte[] intact = gateway.get(file + query).getContent();
 
     damage(daemons.getLast(), chunks.get(35));
-    for (Map.Entry<String, byte[]> expected : intact.entrySet()) {
-      long failures = gateway.metric("holder_failures_total");
-      POLL.until(
-          "a read starts on the damaged replica: " + expected.getKey(),
-          () -> {
-            assertArrayEquals(expected.getValue(), gateway.get(expected.getKey()).getContent());
-            return gateway.metric("holder_failures_total") > failures;
-          });
-    }
+    long failures = gateway.metric("holder_failures_total");
+    POLL.until(
+        "a read starts on the damaged replica",
+        () -> {
+          assertArrayEquals(intact, gateway.get(file + query).getContent());
+          return gateway.metric("holder_failures_total") > failures;
+        });
 
-    damage(daemons.getFirst(), chunks.get(35));
-    for (String path : intact.keySet()) {
-      assertThrows(ExecutionException.class, () -> gateway.get(path), path);
+    // Another block, because the agent may already be repairing the first one.
+    for (Kubo daemon : daemons) {
+      damage(daemon, chunks.get(30));
     }
-    assertThrows(ExecutionException.class, () -> gateway.get(file + "?format=tar"));
+    assertThrows(ExecutionException.class, () -> gateway.get(file + query));
     assertEquals(200, status(file + "?format=car&dag-scope=entity&entity-bytes=0:9"));
   }
 

@@ -46,15 +46,19 @@ public final class CarFormat {
     return file;
   }
 
-  private static byte[] withLength(byte[] start, int following) {
-    ByteArrayOutputStream out = new ByteArrayOutputStream();
-    int length = start.length + following;
-    for (; length >= 0x80; length >>>= 7) {
-      out.write(length | 0x80);
+  /// Encodes a length as CAR files and Protocol Buffers do.
+  public static byte[] varint(int length) {
+    ByteArrayOutputStream out = new ByteArrayOutputStream(5);
+    int rest = length;
+    for (; rest >= 0x80; rest >>>= 7) {
+      out.write(rest | 0x80);
     }
-    out.write(length);
-    out.writeBytes(start);
+    out.write(rest);
     return out.toByteArray();
+  }
+
+  private static byte[] withLength(byte[] start, int following) {
+    return file(varint(start.length + following), start, 0, start.length);
   }
 
   private static void head(ByteArrayOutputStream cbor, int type, int length) {

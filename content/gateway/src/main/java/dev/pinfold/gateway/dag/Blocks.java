@@ -3,6 +3,7 @@ package dev.pinfold.gateway.dag;
 import dev.pinfold.content.blocks.UnixFsNode;
 import dev.pinfold.model.Cid;
 import java.io.IOException;
+import java.util.List;
 
 /// The source of blocks for one traversal. Every method may throw an unchecked exception to end it.
 public interface Blocks {
@@ -17,6 +18,12 @@ public interface Blocks {
   ///
   /// @param selector the query parameters of the trustless gateway that select those blocks
   void expect(Cid cid, String selector);
+
+  /// Announces that the next reads are consecutive children of a file's node. Returns false if the
+  /// caller should use [#expect] instead.
+  ///
+  /// @param offset the position of the first child in the node's content
+  boolean expectParts(Cid node, long offset, List<FilePart> parts);
 
   /// Rejects a path below a CID if it must not be served.
   ///

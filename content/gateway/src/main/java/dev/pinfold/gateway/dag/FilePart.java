@@ -54,7 +54,9 @@ public record FilePart(Cid cid, long size, long from, long to) {
     long heapBytes = Blocks.heapBytes(node);
     blocks.reserve(heapBytes);
     List<FilePart> children = children(node);
-    if (children.size() > 1) {
+    if (children.size() > 1
+        && !blocks.expectParts(
+            cid, Math.max(from, data.remaining()) - children.getFirst().from, children)) {
       blocks.expect(cid, selector() + "&car-dups=y");
     }
     for (FilePart part : children) {
