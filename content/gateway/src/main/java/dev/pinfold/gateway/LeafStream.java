@@ -34,6 +34,7 @@ final class LeafStream implements BlockStream {
   private final Iterator<FilePart> leaves;
   private byte[] prefix = NONE;
   private byte[] suffix = NONE;
+  private byte[] block = NONE;
 
   /// @param body the whole content of the leaves
   LeafStream(InputStream body, List<FilePart> leaves) {
@@ -63,9 +64,13 @@ final class LeafStream implements BlockStream {
     return out.toByteArray();
   }
 
+  /// Reuses the array of the previous leaf, which has been written to the reader by now.
   @Override
   public byte[] data(Section section) throws IOException {
-    byte[] block = Arrays.copyOf(prefix, (int) section.bytes());
+    if (block.length != section.bytes()) {
+      block = new byte[(int) section.bytes()];
+    }
+    System.arraycopy(prefix, 0, block, 0, prefix.length);
     int size = block.length - prefix.length - suffix.length;
     if (body.readNBytes(block, prefix.length, size) < size) {
       throw new EOFException("the file is truncated");

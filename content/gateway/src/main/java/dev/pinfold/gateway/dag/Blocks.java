@@ -20,7 +20,7 @@ public interface Blocks {
   void expect(Cid cid, String selector);
 
   /// Announces that the next reads are consecutive children of a file's node. Returns false if the
-  /// caller should use [#expect] instead.
+  /// caller should use [#expect] instead. The next read may overwrite a child that has no links.
   ///
   /// @param offset the position of the first child in the node's content
   boolean expectParts(Cid node, long offset, List<FilePart> parts);
