@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.pinfold.base.SteadyClock;
 import dev.pinfold.documents.Collection;
 import dev.pinfold.documents.Database;
 import dev.pinfold.documents.query.IndexRule;
@@ -17,17 +18,60 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Starts a server whose store was last used a year before the time on its clock.
+/// Checks that nothing expires by a clock that has jumped.
 class UnconfirmedClockTest {
 
   private static final Clock EARLIER = Clock.offset(Clock.systemUTC(), Duration.ofDays(-365));
 
+  /// A wall clock with an error, and a monotonic clock.
+  private static final class WrongClock implements InstantSource, SteadyClock.Monotonic {
+    long seconds;
+    long error;
+
+    @Override
+    public Instant instant() {
+      return Instant.parse("2030-01-01T00:00:00Z").plusSeconds(seconds + error);
+    }
+
+    @Override
+    public long nanoTime() {
+      return Duration.ofSeconds(seconds).toNanos();
+    }
+  }
+
+  @Test
+  void clock_confirmedByAnotherServersSteadyRunning_waitsAgainAfterACorrection(@TempDir Path data) {
+    try (Database database = Database.open(data)) {
+      DocumentRegistry registry = new DocumentRegistry(database);
+      WrongClock wall = new WrongClock();
+      Duration poll = Duration.ofSeconds(10);
+      ConfirmedClock first = new ConfirmedClock(registry, wall, Instant.EPOCH, poll);
+      first.step();
+      wall.error = 90;
+      assertFalse(first.isConfirmed());
+      wall.seconds = 80;
+      ConfirmedClock second = new ConfirmedClock(registry, wall, Instant.EPOCH, poll);
+      wall.seconds = 95;
+      first.step();
+      assertTrue(second.isConfirmed());
+
+      wall.error = 0;
+      assertFalse(second.isConfirmed());
+      wall.seconds = 105;
+      wall.error = 90;
+
+      assertFalse(second.isConfirmed());
+    }
+  }
+
+  /// The store was last used a year before the time on the clock.
   @Test
   @Timeout(120)
   void documentWithATtlStaysUntilTheClockIsConfirmed(@TempDir Path data) throws Exception {

@@ -98,6 +98,9 @@ public final class ConfirmedClock {
   /// so a return to the confirmed time leaves this gap.
   private Duration setback = Duration.ZERO;
 
+  /// The [#advance] that another server has stored, which applies to the time that it confirms.
+  private Duration otherAdvance = Duration.ZERO;
+
   /// The stored time as this server last read or wrote it.
   private @Nullable Instant stored;
 
@@ -254,6 +257,9 @@ public final class ConfirmedClock {
         return status;
       }
       accept(now, !witnessed);
+      if (isConfirmedByServer(now)) {
+        advance = otherAdvance;
+      }
     }
     if (suspended) {
       LOG.log(Logger.Level.INFO, "the clock is confirmed; expiry and pruning resume");
@@ -264,11 +270,19 @@ public final class ConfirmedClock {
     return new Status(now.time(), true, now.time(), Duration.ZERO, false);
   }
 
+  /// A time that another server stored before this clock's last jump does not count, because that
+  /// server's clock may have been corrected since.
+  private boolean isConfirmedByServer(Reading now) {
+    Reading server = witnesses.get(OTHER_SERVER);
+    return server != null
+        && server.elapsed().compareTo(now.elapsed().minus(now.steady())) >= 0
+        && SteadyClock.agree(server.projectTo(now), now.time());
+  }
+
   /// Waits for the reports of all live agents, so that the first one does not decide alone.
   private boolean isWitnessed(Reading now, Duration required) {
     Predicate<Reading> agrees = other -> SteadyClock.agree(other.projectTo(now), now.time());
-    Reading server = witnesses.get(OTHER_SERVER);
-    return (server != null && agrees.test(server))
+    return isConfirmedByServer(now)
         || (now.steady().compareTo(pollPeriod) >= 0
             && count(agrees.and(other -> other.steady().compareTo(required) >= 0))
                 > count(agrees.negate()));
@@ -298,8 +312,9 @@ public final class ConfirmedClock {
   /// A stored time that has changed is a recent reading of another server's confirmed clock.
   private synchronized void noteStored(@Nullable Saved saved) {
     Instant time = saved == null ? null : saved.time();
-    if (time != null && !time.equals(stored)) {
-      witness(OTHER_SERVER, time, Duration.ZERO);
+    if (saved != null && !saved.time().equals(stored)) {
+      otherAdvance = saved.advance();
+      witness(OTHER_SERVER, saved.time(), Duration.ZERO);
     }
     stored = time;
   }
