@@ -161,6 +161,7 @@ public final class ErrorCodes {
   public static final String INVALID_DATASET = "invalid_dataset";
   public static final String INVALID_DURATION = "invalid_duration";
   public static final String INVALID_ESCROW = "invalid_escrow";
+  public static final String INVALID_FILE_NAME = "invalid_file_name";
   public static final String INVALID_FILTER = "invalid_filter";
   public static final String INVALID_GRID = "invalid_grid";
   public static final String INVALID_GZIP = "invalid_gzip";
@@ -520,6 +521,7 @@ public final class ErrorCodes {
   public static final String TRANSACTION_RESTARTED = "transaction_restarted";
   public static final String TRANSACTION_TOO_LARGE = "transaction_too_large";
   public static final String TRANSFER_FAILED = "transfer_failed";
+  public static final String TUS_EXTENSION_UNSUPPORTED = "tus_extension_unsupported";
   public static final String TUS_VERSION_UNSUPPORTED = "tus_version_unsupported";
   public static final String UNAUTHORIZED = "unauthorized";
   public static final String UNEXPECTED_JSON_VALUE = "unexpected_json_value";

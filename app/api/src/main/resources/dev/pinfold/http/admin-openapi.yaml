@@ -4152,7 +4152,7 @@ paths:
           schema: {type: string}
         - name: name
           in: query
-          description: The name of the pins.
+          description: The name of the pins. By default, each new pin is named after its file.
           schema: {type: string}
         - name: format
           in: query

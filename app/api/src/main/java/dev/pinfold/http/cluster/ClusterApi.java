@@ -191,7 +191,7 @@ public final class ClusterApi {
     this.clusterPeers =
         new ClusterPeers(peers, services.reconciler().triggers(), identity, local, collecting);
     this.metrics = new PeerMetrics(peers, store, clock);
-    this.uploadHandler = new UploadHandler(uploads, service.confirmedClock().forDeadlines());
+    this.uploadHandler = new UploadHandler(uploads);
   }
 
   /// Wraps a handler that writes, so that suspended owners are rejected.

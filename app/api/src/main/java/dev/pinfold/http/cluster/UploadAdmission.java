@@ -21,9 +21,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
-import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -135,15 +135,17 @@ public final class UploadAdmission implements AutoCloseable {
 
   /// Requests pins for all [protected][#protect] roots, or for none.
   ///
-  /// @param settings maps the settings of the owner's existing request, or the defaults, to the new
-  ///     settings
+  /// @param settings maps a root and the settings of the owner's existing request, or the defaults,
+  ///     to the new settings
   /// @return the allocated peers of each root
-  public Map<Cid, List<String>> request(List<Cid> roots, UnaryOperator<PinSpec> settings) {
+  public Map<Cid, List<String>> request(
+      List<Cid> roots, BiFunction<Cid, PinSpec, PinSpec> settings) {
     Owner current = owner.get();
     List<@Nullable Pin> pins = PinBatches.abridged(uploads.store(), roots);
     List<PinService.Measured> measured = new ArrayList<>();
     for (int i = 0; i < roots.size(); i++) {
-      Wish wish = PinOptions.wish(roots.get(i), settings.apply(existing(current, pins.get(i))));
+      Cid root = roots.get(i);
+      Wish wish = PinOptions.wish(root, settings.apply(root, existing(current, pins.get(i))));
       measured.add(new PinService.Measured(wish, Objects.requireNonNull(sizes.get(wish.cid()))));
     }
     Map<Cid, List<String>> allocations = new HashMap<>();

@@ -16,9 +16,8 @@ import dev.pinfold.model.PinMode;
 import dev.pinfold.model.PinSpec;
 import dev.pinfold.model.PlacementNotes;
 import dev.pinfold.model.Priority;
+import dev.pinfold.pins.requests.SpecRules;
 import dev.pinfold.pins.service.Owner;
-import java.time.Clock;
-import java.time.Instant;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -35,12 +34,10 @@ public final class UploadHandler {
   private static final String JSON = "application/json";
 
   private final @Nullable Uploads uploads;
-  private final Clock clock;
 
   /// @param uploads null if no IPFS daemon is configured; all requests then fail with 501
-  public UploadHandler(@Nullable Uploads uploads, Clock clock) {
+  public UploadHandler(@Nullable Uploads uploads) {
     this.uploads = uploads;
-    this.clock = clock;
   }
 
   /// Handles `POST /add` of the cluster API.
@@ -53,7 +50,7 @@ public final class UploadHandler {
     exchange.setHeader("Cache-Control", "no-cache");
     try (UploadRun run =
         new UploadRun(uploads(), source, owner, options.command(), Dialect.ENCODED)) {
-      run.run(existing -> preferring(local, merged(given, existing)));
+      run.run((_, existing) -> preferring(local, merged(given, existing)));
       Stream<Consumer<JsonWriter>> items =
           Stream.concat(
               run.otherItems().map(item -> writer(item, List.of())),
@@ -110,26 +107,35 @@ public final class UploadHandler {
 
   /// Runs an upload of the admin API, and returns its roots.
   ///
-  /// @param name the name of the pins; may be empty
+  /// @param name the name of the pins; if empty, each is named after its file
   public List<Root> upload(
       UploadSource source, Supplier<Owner> owner, Content content, String name) {
     UploadCommand command =
         AddOptions.defaults(content.car(), content.wrapped(), content.cidVersion());
     try (UploadRun run = new UploadRun(uploads(), source, owner, command, content.dialect())) {
       run.run(
-          existing -> {
-            // The CLI and the console send the file name if the user has chosen no name.
-            boolean keepName = name.equals(run.firstName()) && !existing.name().isEmpty();
-            Instant expiry = existing.expireAt();
-            return merged(
-                new PinSpec.Builder()
-                    .name(keepName ? "" : name)
-                    .expireAt(expiry != null && expiry.isAfter(clock.instant()) ? expiry : null)
-                    .build(),
-                existing);
-          });
+          (root, existing) ->
+              merged(
+                  new PinSpec.Builder()
+                      .name(newName(name, run.fileName(root), existing, owner))
+                      .build(),
+                  existing));
       return run.pinnedRoots();
     }
+  }
+
+  /// Returns the name for a root's request, or an empty string to keep the existing one.
+  private String newName(String given, String file, PinSpec existing, Supplier<Owner> owner) {
+    // The CLI sends the file name if the user has chosen no name.
+    if (!existing.name().isEmpty() && (given.isEmpty() || given.equals(file))) {
+      return "";
+    }
+    if (!given.isEmpty()) {
+      return given;
+    }
+    // With the site's name, a visitor's upload to a signed URL would replace the site.
+    String name = SpecRules.shortenedName(file);
+    return name.equals(uploads().siteOf(owner.get())) ? "" : name;
   }
 
   /// Runs an upload of the proxy, and responds with the lines that the daemon would send.
@@ -143,7 +149,7 @@ public final class UploadHandler {
       String name,
       boolean silent) {
     try (UploadRun run = new UploadRun(uploads(), source(exchange), owner, command, Dialect.KUBO)) {
-      run.run(existing -> merged(new PinSpec.Builder().name(name).build(), existing));
+      run.run((_, existing) -> merged(new PinSpec.Builder().name(name).build(), existing));
       Stream<Added> items = silent ? Stream.empty() : proxiedItems(run, command);
       exchange.stream(
           JSON,
@@ -180,7 +186,7 @@ public final class UploadHandler {
   }
 
   /// Fills the settings that an upload omits from the existing request. The expiry is not copied,
-  /// because clients of IPFS Cluster and Kubo expect a pin without one to be permanent.
+  /// because an upload without one must be permanent.
   private static PinSpec merged(PinSpec given, PinSpec existing) {
     if (given.pinUpdate() != null) {
       return given;

@@ -15,6 +15,7 @@ import dev.pinfold.http.form.CountingStream;
 import dev.pinfold.http.form.FormConverter;
 import dev.pinfold.http.form.FormConverter.Dialect;
 import dev.pinfold.http.form.FormPipe;
+import dev.pinfold.http.form.FormTree;
 import dev.pinfold.http.form.SpoolFile;
 import dev.pinfold.http.form.UploadLimit;
 import dev.pinfold.model.Cid;
@@ -28,16 +29,16 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
-import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -79,10 +80,11 @@ final class UploadRun implements AutoCloseable {
   private final SpoolFile blocks;
 
   private final List<Added> roots = new ArrayList<>();
-  private final Set<Cid> rootCids = new LinkedHashSet<>();
+  private final Map<Cid, String> rootNames = new LinkedHashMap<>();
+  private final Set<Cid> rootCids = rootNames.keySet();
   private SpoolFile response;
   private Map<Cid, List<String>> allocations = Map.of();
-  private volatile @Nullable String firstName;
+  private volatile @Nullable String onlyEntry;
   private long contentBytes;
   private long rootNameChars;
 
@@ -102,16 +104,22 @@ final class UploadRun implements AutoCloseable {
     this.ownerNumber = owner.get().number();
     this.command = command;
     this.dialect = dialect;
-    this.converter = new FormConverter(dialect);
+    this.converter = newConverter();
     this.form = uploads.spool().newFile(ownerNumber);
     this.blocks = uploads.spool().newFile(ownerNumber);
     this.response = uploads.spool().newFile(ownerNumber);
   }
 
+  private FormConverter newConverter() {
+    return new FormConverter(
+        dialect,
+        command.format() == Format.FILES ? new FormTree(command.wrapped(), source::hold) : null);
+  }
+
   /// Receives, stores and pins the content. On every route, the parameter `class` names its class.
   ///
   /// @param settings see [UploadAdmission#request]
-  void run(UnaryOperator<PinSpec> settings) {
+  void run(BiFunction<Cid, PinSpec, PinSpec> settings) {
     String storageClass = source.query().first("class", "");
     Tier tier = ExtensionFields.tier(source.query());
     uploads.service().checkClass(owner.get(), storageClass);
@@ -136,10 +144,10 @@ final class UploadRun implements AutoCloseable {
         allocations =
             admission.request(
                 List.copyOf(rootCids),
-                existing ->
+                (root, existing) ->
                     PlacementNotes.naming(
                         PlacementNotes.namingTier(
-                            settings.apply(existing),
+                            settings.apply(root, existing),
                             tier == null ? PlacementNotes.namedTier(existing) : tier),
                         storageClass.isEmpty()
                             ? PlacementNotes.namedClass(existing)
@@ -170,9 +178,17 @@ final class UploadRun implements AutoCloseable {
     return allocations.getOrDefault(root.cid(), List.of());
   }
 
-  /// Returns the name of the first file or directory, or null before it has arrived.
-  @Nullable String firstName() {
-    return firstName;
+  /// Returns the name of the file or directory that a root came from. A wrapping directory has
+  /// that of its only entry, or else an empty one.
+  String fileName(Cid root) {
+    return command.wrapped() && command.format() == Format.FILES
+        ? Objects.requireNonNullElse(onlyEntry, "")
+        : rootNames.getOrDefault(root, "");
+  }
+
+  private void noteEntry(String path) {
+    String top = path.replaceFirst("^(\\.?/)++", "").split("/", 2)[0];
+    onlyEntry = onlyEntry == null || top.equals(onlyEntry) ? top : "";
   }
 
   // ---- from the client to the spool
@@ -204,7 +220,7 @@ final class UploadRun implements AutoCloseable {
 
   private void copy(UploadAdmission admission, String name, InputStream content, OutputStream out)
       throws IOException {
-    firstName = Objects.requireNonNullElse(firstName, name);
+    noteEntry(name);
     LongConsumer count =
         bytes -> {
           contentBytes += bytes;
@@ -242,7 +258,7 @@ final class UploadRun implements AutoCloseable {
     }
     source.hold(ROOT_BYTES + 4L * (root.name().length() + root.line().length()));
     roots.add(root);
-    rootCids.add(Objects.requireNonNull(root.cid()));
+    rootNames.putIfAbsent(Objects.requireNonNull(root.cid()), root.name());
   }
 
   private static void checkRootCount(int count) {
@@ -351,7 +367,7 @@ final class UploadRun implements AutoCloseable {
             + seconds
             + "s";
     int[] rootCount = {0};
-    FormConverter sent = source.isStored() ? new FormConverter(dialect) : converter;
+    FormConverter sent = source.isStored() ? newConverter() : converter;
     try (FormPipe pipe =
         source.isStored() ? new FormPipe(out -> source.convert(sent, this::forward, out)) : null) {
       uploads
@@ -387,7 +403,7 @@ final class UploadRun implements AutoCloseable {
 
   /// Copies a file of a stored source, whose size and blocks have been checked.
   private void forward(String name, InputStream content, OutputStream out) throws IOException {
-    firstName = Objects.requireNonNullElse(firstName, name);
+    noteEntry(name);
     if (command.format() != Format.CARS) {
       content.transferTo(out);
       return;

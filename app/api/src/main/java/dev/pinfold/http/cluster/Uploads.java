@@ -17,6 +17,7 @@ import dev.pinfold.pins.PinBatches;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.assessment.Assessment;
+import dev.pinfold.pins.egress.OwnerGateways;
 import dev.pinfold.pins.hosts.PeerSpace;
 import dev.pinfold.pins.reconcile.PendingUploads;
 import dev.pinfold.pins.reconcile.PendingUploads.PendingRoot;
@@ -123,6 +124,11 @@ public final class Uploads implements AutoCloseable {
 
   Spool spool() {
     return spool;
+  }
+
+  /// Returns the pin name of an owner's site, or an empty string.
+  String siteOf(Owner owner) {
+    return new OwnerGateways(registry).of(owner.number()).site();
   }
 
   PinService service() {

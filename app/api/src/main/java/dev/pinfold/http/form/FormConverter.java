@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /// Copies the files of a client's form into a form that Kubo reads as the client intended. One
 /// object converts one form.
@@ -40,12 +41,15 @@ public final class FormConverter {
 
   private final String boundary = UUID.randomUUID().toString();
   private final Dialect dialect;
+  private final @Nullable FormTree tree;
   private boolean encoded;
   private long overhead;
   private int files;
 
-  public FormConverter(Dialect dialect) {
+  /// @param tree null if the names of the parts have no meaning, as for CAR files
+  public FormConverter(Dialect dialect, @Nullable FormTree tree) {
     this.dialect = dialect;
+    this.tree = tree;
     this.encoded = dialect != Dialect.BROWSER;
   }
 
@@ -61,7 +65,7 @@ public final class FormConverter {
 
   /// Reads a body to its end, and writes the converted form.
   ///
-  /// @throws ProblemException `malformed_body`, `upload_too_large`
+  /// @throws ProblemException `malformed_body`, `invalid_file_name`, `upload_too_large`
   public void convert(InputStream body, String contentType, Copier copier, OutputStream out)
       throws IOException {
     MultipartReader reader =
@@ -80,7 +84,11 @@ public final class FormConverter {
   /// Writes a form that contains one file with a literal name.
   public void wrap(String name, InputStream content, Copier copier, OutputStream out)
       throws IOException {
-    writeHeaders(PartHeaders.ofFile(new String(name.getBytes(UTF_8), ISO_8859_1)), out);
+    String bytes = new String(name.getBytes(UTF_8), ISO_8859_1);
+    if (tree != null) {
+      tree.add(bytes, false);
+    }
+    writeHeaders(PartHeaders.ofFile(bytes), out);
     copier.copy(name, content, out);
     out.write(("\r\n--" + boundary + "--\r\n").getBytes(ISO_8859_1));
   }
@@ -104,7 +112,18 @@ public final class FormConverter {
       // A browser sends such a part for a file input in which nothing is selected.
       return;
     }
-    writeHeaders(encoded ? part : PartHeaders.ofFile(name), out);
+    PartHeaders headers = encoded ? part : PartHeaders.ofFile(name);
+    if (tree != null) {
+      // ZIP archives list folders like this. Kubo would store an empty file.
+      if (name.endsWith("/") && dialect != Dialect.KUBO && !part.isDirectory()) {
+        if (reader.hasContent()) {
+          throw FormTree.invalid(name, "a name that ends with a slash must have no content");
+        }
+        headers = PartHeaders.ofDirectory(name);
+      }
+      tree.add(name, headers.isDirectory());
+    }
+    writeHeaders(headers, out);
     InputStream content = new CountingStream(reader, count -> overhead -= count);
     copier.copy(
         new String(name.getBytes(ISO_8859_1), UTF_8),

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 record PartHeaders(List<String> lines) {
 
   private static final String BINARY = "application/octet-stream";
+  private static final String DIRECTORY = "application/x-directory";
   private static final Pattern PARAMETER =
       Pattern.compile(
           ";\\s*+([^=;\\s]++)\\s*+=\\s*+(?:\"((?:[^\"\\\\]++|\\\\.)*+)\"|([^;\\s]*+))",
@@ -43,6 +44,11 @@ record PartHeaders(List<String> lines) {
                 + "\""));
   }
 
+  /// Returns the headers with which Kubo reads a directory of this name.
+  static PartHeaders ofDirectory(String name) {
+    return new PartHeaders(List.of(ofFile(name).lines.getFirst(), "Content-Type: " + DIRECTORY));
+  }
+
   private @Nullable String header(String name) {
     return lines.stream()
         .filter(line -> line.regionMatches(true, 0, name + ":", 0, name.length() + 1))
@@ -60,6 +66,10 @@ record PartHeaders(List<String> lines) {
     return value != null && value.split(";", 2)[0].strip().equalsIgnoreCase(type);
   }
 
+  boolean isDirectory() {
+    return hasType(DIRECTORY) || hasType("multipart/form-data");
+  }
+
   boolean isSymlink() {
     return hasType("application/symlink");
   }
@@ -67,7 +77,7 @@ record PartHeaders(List<String> lines) {
   /// Returns whether the part uses a feature that only Kubo's clients have.
   boolean isFromKuboClient() {
     return isSymlink()
-        || hasType("application/x-directory")
+        || hasType(DIRECTORY)
         || header("Abspath") != null
         || header("Abspath-Encoded") != null
         || String.valueOf(disposition("name")).startsWith("file?");

@@ -17,6 +17,7 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
@@ -41,6 +42,13 @@ final class TusResource {
   private static final DateTimeFormatter HTTP_DATE =
       DateTimeFormatter.ofPattern("EEE, dd MMM yyyy HH:mm:ss 'GMT'", Locale.US)
           .withZone(ZoneOffset.UTC);
+
+  /// Maps the headers of the other extensions to their names.
+  private static final Map<String, String> UNSUPPORTED =
+      Map.of(
+          "Upload-Concat", "concatenation",
+          "Upload-Defer-Length", "creation-defer-length",
+          "Upload-Checksum", "checksum");
 
   /// How long a request waits for a background task. The last `PATCH` waits without a limit.
   private static final Duration WAIT = Duration.ofSeconds(20);
@@ -89,6 +97,18 @@ final class TusResource {
               412, ErrorCodes.TUS_VERSION_UNSUPPORTED, "The header Tus-Resumable must be 1.0.0.")
           .header("Tus-Version", VERSION)
           .raise();
+    }
+    for (Map.Entry<String, String> extension : UNSUPPORTED.entrySet()) {
+      if (exchange.header(extension.getKey()) != null) {
+        throw Failure.of(
+                400,
+                ErrorCodes.TUS_EXTENSION_UNSUPPORTED,
+                "The server does not support this extension of tus. Send the file as one upload"
+                    + " with its length, and without a checksum.")
+            .with("extension", extension.getValue())
+            .with("header", extension.getKey())
+            .raise();
+      }
     }
   }
 
@@ -142,6 +162,19 @@ final class TusResource {
     }
     UploadRecord record = uploads.require(parts.group(1), UploadSecrets.hash(secret));
     exchange.actAs(record.grant()::principal);
+    return record;
+  }
+
+  /// Clients resume a finished upload when a user sends the same file again. After 410, they start
+  /// a new one.
+  private UploadRecord requirePinned(UploadRecord record) {
+    if (record.state() instanceof UploadRecord.Complete(List<Root> roots)) {
+      for (Root root : roots) {
+        if (!UploadCompletion.isRequested(services, record, root.cid())) {
+          throw UploadErrors.unpinned(root.cid());
+        }
+      }
+    }
     return record;
   }
 
@@ -283,7 +316,7 @@ final class TusResource {
   /// Returns the record once the upload has ended or its file is on this server.
   private UploadRecord locate(Exchange exchange, UploadRecord record) {
     if (!record.isOpen()) {
-      return record;
+      return requirePinned(record);
     }
     if (uploads.isHere(record)) {
       return uploads.touch(record);

@@ -71,7 +71,7 @@ final class UploadCompletion implements UploadSource {
   private UploadRecord.State complete(UploadHandler handler) {
     try {
       if (record.state() instanceof UploadRecord.Pinning earlier) {
-        if (earlier.roots().stream().allMatch(root -> isRequested(root.cid()))) {
+        if (earlier.roots().stream().allMatch(root -> isRequested(services, record, root.cid()))) {
           return new UploadRecord.Complete(earlier.roots());
         }
         checkNotRemoved(earlier);
@@ -109,7 +109,8 @@ final class UploadCompletion implements UploadSource {
     }
   }
 
-  private boolean isRequested(Cid root) {
+  /// Returns whether the upload's owner has a request for a root.
+  static boolean isRequested(Services services, UploadRecord record, Cid root) {
     Pin pin = services.store().pin(root);
     return pin != null
         && pin.requests().stream()
@@ -125,13 +126,7 @@ final class UploadCompletion implements UploadSource {
                   (event.kind() == PinEvent.Kind.RELEASED || event.kind() == PinEvent.Kind.EXPIRED)
                       && event.owner() == record.grant().owner()
                       && !event.at().isBefore(earlier.since()))) {
-        throw Failure.of(
-                410,
-                ErrorCodes.UPLOAD_UNPINNED,
-                "The pin of the upload was removed before the upload was confirmed. To pin the"
-                    + " content again, start a new upload.")
-            .with("cid", root.cid().toString())
-            .raise();
+        throw UploadErrors.unpinned(root.cid());
       }
     }
   }

@@ -4,6 +4,7 @@ import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.http.error.Failure;
 import dev.pinfold.http.error.FailureException;
 import dev.pinfold.http.form.UploadLimit;
+import dev.pinfold.model.Cid;
 
 /// The errors that several steps of signed and resumable uploads share.
 final class UploadErrors {
@@ -29,6 +30,15 @@ final class UploadErrors {
             410,
             ErrorCodes.UPLOAD_EXPIRED,
             "The token that created the upload URL is no longer valid. Start a new upload.")
+        .raise();
+  }
+
+  static FailureException unpinned(Cid root) {
+    return Failure.of(
+            410,
+            ErrorCodes.UPLOAD_UNPINNED,
+            "The pin of the upload has been removed. To pin the content again, start a new upload.")
+        .with("cid", root.toString())
         .raise();
   }
 

@@ -32,6 +32,9 @@ record UploadMetadata(String fileName, @Nullable String formType) {
       }
     }
     String name = values.getOrDefault("filename", "");
+    if (name.indexOf('\uFFFD') >= 0) {
+      throw UploadErrors.invalidHeader(HEADER, "a filename in UTF-8, instead of " + name);
+    }
     String type = values.getOrDefault("filetype", "");
     return new UploadMetadata(
         name.isEmpty() ? "file" : name,

@@ -207,7 +207,7 @@ final class TestServer implements AutoCloseable {
   }
 
   private UploadsResource uploads() {
-    UploadHandler handler = new UploadHandler(null, clock);
+    UploadHandler handler = new UploadHandler(null);
     ResumableUploads resumable =
         new ResumableUploads(
             services,

@@ -43,7 +43,7 @@ class FormConverterTest {
           }
         };
     List<String> files = new ArrayList<>();
-    new FormConverter(dialect)
+    new FormConverter(dialect, null)
         .convert(
             in,
             "multipart/form-data; charset=utf-8; boundary=\"b c\"",

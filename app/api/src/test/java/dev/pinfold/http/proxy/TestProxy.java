@@ -49,7 +49,7 @@ final class TestProxy implements AutoCloseable {
             cluster.store,
             owners,
             cluster.peers,
-            new UploadHandler(cluster.uploads(), cluster.clock),
+            new UploadHandler(cluster.uploads()),
             new Collecting(
                 cluster.services, new ServerIdentity("id", "name", List.of()), cluster.daemon),
             daemon,

@@ -264,13 +264,13 @@ class ResumableUploadsTest extends UploadFixture {
   }
 
   @Test
-  void requests_afterTheOwnerUnpinned_pinNothing() throws IOException {
+  void requests_afterTheOwnerUnpinned_return410AndPinNothing() throws IOException {
     String upload = halfSent();
     finishAndCheck(upload, CONTENT, 300_000);
     cluster.service.release(alice, Cid.parse(cluster.pinned().getFirst()));
 
-    expect(200, head(upload));
-    expect(204, sendRest(upload, CONTENT, CONTENT.length));
+    expect(410, head(upload));
+    expect(410, "upload_unpinned", sendRest(upload, CONTENT, CONTENT.length));
 
     assertEquals(List.of(), cluster.pinned());
   }

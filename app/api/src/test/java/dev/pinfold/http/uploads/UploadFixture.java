@@ -87,7 +87,7 @@ abstract class UploadFixture extends KuboFixture {
   private void start(String server, @Nullable RemoteParts members) throws IOException {
     data = Files.createDirectories(directory.resolve(server));
     spool = new Spool(data.resolve("uploads"), SPOOL_BYTES);
-    UploadHandler handler = new UploadHandler(cluster.uploads(), cluster.clock);
+    UploadHandler handler = new UploadHandler(cluster.uploads());
     uploads =
         new ResumableUploads(
             services, handler, spool, new PartDirectory(data), members, MemoryPool.ofProcess());

@@ -33,20 +33,20 @@ export async function discard (upload) {
 /** Identifies a choice of files and options. Pages without TLS have no SHA-256, so this is FNV-1a with 64 bits. */
 function fingerprint (parameters, files) {
   let hash = 0xcbf29ce484222325n
-  for (const byte of new TextEncoder().encode(JSON.stringify([parameters, files.map(({ path, file }) => [path, file.size, file.lastModified])]))) {
+  for (const byte of new TextEncoder().encode(JSON.stringify(['encoded', parameters, files.map(({ path, file }) => [path, file.size, file.lastModified])]))) {
     hash = BigInt.asUintN(64, (hash ^ BigInt(byte)) * 0x100000001b3n)
   }
   return hash.toString(16)
 }
 
-/** Composes the form as browsers encode it. A Blob refers to its files, and does not read them. */
+/** Composes a form with URL-encoded names, because the encoding of browsers is ambiguous. A Blob refers to its files, and does not read them. */
 const formOf = (files, boundary) => new Blob([...files.flatMap(({ path, file }) => [
-  `--${boundary}\r\nContent-Disposition: form-data; name="file"; filename="${path.replace(/["\r\n]/g, encodeURIComponent)}"\r\n`,
+  `--${boundary}\r\nContent-Disposition: form-data; name="file"; filename="${encodeURIComponent(path)}"\r\n`,
   'Content-Type: application/octet-stream\r\n\r\n', file, '\r\n'
 ]), `--${boundary}--\r\n`])
 
 async function create (parameters, length, boundary, signal) {
-  const response = await send('POST', `uploads?${parameters}`, {
+  const response = await send('POST', `uploads?${parameters}&file-names=encoded`, {
     signal,
     headers: { ...TUS, 'Upload-Length': length, 'Upload-Metadata': `filetype ${btoa(`multipart/form-data; boundary=${boundary}`)}` }
   })

@@ -167,7 +167,7 @@ public record RoleApis(Apis policies, Map<String, Api> byName, @Nullable AdminAp
                       services.store(),
                       services.owners(),
                       services.peers(),
-                      new UploadHandler(uploads, services.confirmedClock().forDeadlines()),
+                      new UploadHandler(uploads),
                       new Collecting(services, identity, uploads.daemon()),
                       daemon,
                       uploads.daemon()::resolve,

@@ -48,8 +48,7 @@ public record UploadsPart(@Nullable RemoteParts members) implements Part {
 
   private Running start(NodeConfig config, Context context) {
     Services services = context.store().services();
-    UploadHandler handler =
-        new UploadHandler(context.uploads(), services.confirmedClock().forDeadlines());
+    UploadHandler handler = new UploadHandler(context.uploads());
     ResumableUploads resumable =
         new ResumableUploads(
             services,

@@ -1,11 +1,15 @@
 package dev.pinfold.pins.requests;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.model.PinSpec;
 import dev.pinfold.model.PlacementNotes;
 import dev.pinfold.pins.allocation.BalancedAllocator;
+import java.nio.ByteBuffer;
+import java.nio.CharBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Map;
@@ -107,6 +111,13 @@ public final class SpecRules {
   /// @throws ProblemException `invalid_name`
   public static void checkName(String name) {
     bound("name", ErrorCodes.INVALID_NAME, bytes(name), Limits.NEW.nameBytes(), "bytes");
+  }
+
+  /// Returns the longest start of a text that is valid as a name.
+  public static String shortenedName(String text) {
+    CharBuffer rest = CharBuffer.wrap(text);
+    var _ = UTF_8.newEncoder().encode(rest, ByteBuffer.allocate(Limits.NEW.nameBytes()), true);
+    return text.substring(0, rest.position());
   }
 
   private static void checkName(PinSpec spec, Limits limits) {

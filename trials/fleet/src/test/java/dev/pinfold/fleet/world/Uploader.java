@@ -97,7 +97,7 @@ final class Uploader {
                 world.classes.checkUpload(host(), owner, spec);
                 receive(daemon, roots);
                 admission.protect(cids, true);
-                admission.request(cids, _ -> spec);
+                admission.request(cids, (_, _) -> spec);
                 int number = services.owners().require(owner).number();
                 return cids.stream()
                     .flatMap(cid -> services.store().pin(cid).requests().stream())

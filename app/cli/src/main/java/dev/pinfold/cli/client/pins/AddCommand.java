@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -42,6 +43,8 @@ import picocli.CommandLine.Parameters;
 public final class AddCommand implements Callable<Integer> {
 
   private static final Duration POLL = Duration.ofMillis(500);
+
+  private static final int SKIPPED_SHOWN = 20;
 
   /// A smaller form is sent in one request, which needs fewer round trips and syncs.
   private static final long RESUMABLE_BYTES_MIN = 8 << 20;
@@ -139,6 +142,15 @@ public final class AddCommand implements Callable<Integer> {
   private JsonNode upload(ApiClient admin, Path path, Duration resuming) throws IOException {
     String file = Objects.toString(path.toAbsolutePath().normalize().getFileName(), "root");
     UploadForm form = new UploadForm(path, file, hidden);
+    if (!form.skipped().isEmpty()) {
+      int more = form.skipped().size() - SKIPPED_SHOWN;
+      common
+          .output()
+          .note(
+              "skipping hidden files; pass --hidden to upload them: "
+                  + form.skipped().stream().limit(SKIPPED_SHOWN).collect(Collectors.joining(", "))
+                  + (more > 0 ? " and " + more + " more" : ""));
+    }
     try (Progress progress = common.output().progress("bytes", form.length())) {
       form.onProgress(progress::at);
       Map<String, @Nullable Object> query = new LinkedHashMap<>();

@@ -56,6 +56,7 @@ final class UploadForm implements TusClient.Form {
 
   private final String boundary = UUID.randomUUID().toString();
   private final List<Part> parts = new ArrayList<>();
+  private final List<String> skipped = new ArrayList<>();
   private final long length;
   private LongConsumer progress = _ -> {};
 
@@ -72,7 +73,7 @@ final class UploadForm implements TusClient.Form {
     BasicFileAttributes attributes =
         Files.readAttributes(path, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
     if (attributes.isSymbolicLink()) {
-      String target = Files.readSymbolicLink(path).toString();
+      String target = text(Files.readSymbolicLink(path), path);
       parts.add(new Part(head(name, "application/symlink", target), null));
     } else if (attributes.isRegularFile()) {
       parts.add(
@@ -84,14 +85,31 @@ final class UploadForm implements TusClient.Form {
         children = listed.sorted().toList();
       }
       for (Path child : children) {
-        String childName = String.valueOf(child.getFileName());
-        if (hidden || !childName.startsWith(".")) {
-          add(child, name + "/" + childName, hidden);
+        Path childName = Objects.requireNonNull(child.getFileName());
+        if (hidden || !childName.toString().startsWith(".")) {
+          add(child, name + "/" + text(childName, child), hidden);
+        } else {
+          skipped.add(name + "/" + childName);
         }
       }
     } else {
       throw new FileSystemException(path.toString(), null, "not a regular file or a directory");
     }
+  }
+
+  /// Rejects a name whose bytes the conversion to text would change.
+  private static String text(Path name, Path file) throws IOException {
+    String text = name.toString();
+    if (text.indexOf('\uFFFD') >= 0 && !name.equals(Path.of(text))) {
+      throw new FileSystemException(
+          file.toString(), null, "the name or link target is not UTF-8; rename the file");
+    }
+    return text;
+  }
+
+  /// Returns the hidden files and directories that the form omits.
+  List<String> skipped() {
+    return skipped;
   }
 
   private byte[] head(String name, String type, String content) {

@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.util.Arrays;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -56,5 +57,26 @@ class UploadFormTest {
     }
     assertTrue(sent.size() < form.length());
     assertThrows(FileSystemException.class, () -> form.readFrom(form.length() - 1));
+  }
+
+  @Test
+  void list_nameThatIsNotUtf8_failsWithThatFile(@TempDir Path folder) throws Exception {
+    // Java cannot create such a name.
+    ProcessBuilder touch = new ProcessBuilder("sh", "-c", "touch \"$(printf 'caf\\351')\"");
+    assertEquals(0, touch.directory(folder.toFile()).start().waitFor());
+
+    IOException failure = assertThrows(IOException.class, () -> new UploadForm(folder, "f", false));
+
+    assertTrue(failure.getMessage().matches(".*/caf.: .* not UTF-8.*"), failure::getMessage);
+  }
+
+  @Test
+  void skipped_hiddenEntries_namesThem(@TempDir Path folder) throws IOException {
+    Files.createDirectories(folder.resolve("a/.well-known"));
+    Files.createFile(folder.resolve(".env"));
+
+    assertEquals(
+        List.of("f/.env", "f/a/.well-known"), new UploadForm(folder, "f", false).skipped());
+    assertEquals(List.of(), new UploadForm(folder, "f", true).skipped());
   }
 }
