@@ -124,6 +124,7 @@ final class DenylistParser {
       boolean hasHints = text.indexOf(' ') >= 0 || text.indexOf('\t') >= 0;
       String item = hasHints ? COMMENT.split(text, 2)[0].strip() : text;
       String[] words = hasHints ? SPACE.split(item, -1) : new String[] {item};
+      words[0] = trimmed(words[0]);
       try {
         if (words[0].indexOf('\uFFFD') >= 0) {
           throw new IllegalArgumentException("the rule is not valid UTF-8; save the file as UTF-8");
@@ -210,7 +211,27 @@ final class DenylistParser {
     if (++number > LINES_MAX) {
       throw new IOException("the file has more than " + LINES_MAX + " lines; split it");
     }
-    return line.toString(StandardCharsets.UTF_8).strip();
+    return trimmed(line.toString(StandardCharsets.UTF_8));
+  }
+
+  /// Also removes the no-break and zero-width spaces that come with text from a web page or an
+  /// email.
+  private static String trimmed(String text) {
+    int from = 0;
+    int to = text.length();
+    while (from < to && isBlank(text.charAt(from))) {
+      from++;
+    }
+    while (from < to && isBlank(text.charAt(to - 1))) {
+      to--;
+    }
+    return text.substring(from, to);
+  }
+
+  private static boolean isBlank(char c) {
+    return Character.isWhitespace(c)
+        || Character.isSpaceChar(c)
+        || Character.getType(c) == Character.FORMAT;
   }
 
   private boolean fill() throws IOException {

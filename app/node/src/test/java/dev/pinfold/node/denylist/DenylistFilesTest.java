@@ -103,6 +103,15 @@ class DenylistFilesTest {
   }
 
   @Test
+  void load_ruleBetweenPastedSpaces_deniesItsContent() throws IOException {
+    String rule = "/ipfs/" + cid(1) + "/page";
+    for (String space : List.of("\u00A0", "\u202F", "\u200B", "\u200E", " \u00A0")) {
+      assertDenied(list(space + rule + space), rule, "");
+      assertDenied(list(rule + space + " # a comment"), rule, "");
+    }
+  }
+
+  @Test
   void aCidRuleDeniesEveryVersionCodecAndBaseOfItsMultihash() throws IOException {
     Multihash hash = cid(1).multihash();
     String forms =
