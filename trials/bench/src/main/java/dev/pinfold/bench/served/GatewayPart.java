@@ -36,8 +36,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Reads the same files from Kubo directly, through nginx and through the gateway, in turn. The
-/// peer
-/// with the gateway's guarantee is nginx in front of a second daemon, which has `HashOnRead`.
+/// gateway's guarantee is matched by nginx in front of a second daemon, which has `HashOnRead`.
 final class GatewayPart {
 
   private static final int FILES = 200;
@@ -189,11 +188,15 @@ final class GatewayPart {
     ServerProcess server = plain.server();
     List<Route> routes =
         List.of(plain.kubo(), plain.nginx(), plain.gateway(), hashing.nginx(), hashing.gateway());
-    // The JIT compiler is still busy after 80,000 requests.
-    for (int round = 0; round < (plan.quick() ? 2 : 8); round++) {
-      rate(routes.get(2), 8);
-      rate(routes.get(4), 2);
+    // The optimizing compiler starts after 50,000 calls, and again after each new kind of request.
+    for (int round = 0; round < 3; round++) {
+      rate(routes.get(2), 2);
+      rate(routes.get(4), 5);
       throughput(routes.get(2));
+    }
+    long warm = requests.get() + (plan.quick() ? 50_000 : 400_000);
+    while (requests.get() < warm) {
+      rate(routes.get(2), 2);
     }
     List<Double> rates =
         compare("4 KiB files", "requests/s", routes, route -> rate(route, plan.quick() ? 1 : 2));
