@@ -303,10 +303,8 @@ class GatewayContentTest {
             "\0\0\0\034ftypM4A ",
             "\0\0\0\024ftypqt  ",
             "\032E\337\243\237B\206\201\1B\367\201\1B\202\204webm",
-            "\032E\337\243\243B\206\201\1B\202\210matroska",
             "OggS\0\2" + "\0".repeat(22) + "OpusHead",
             "fLaC\0\0\0\"",
-            "ID3\4",
             "glTF\2\0\0\0",
             "wOF2",
             "\0asm\1",
@@ -332,9 +330,11 @@ class GatewayContentTest {
     assertEquals(expected, actual);
   }
 
+  /// Kubo's types for these files depend on its version or on the machine.
   @Test
-  void get_textWithAWebExtension_hasItsRegisteredType() throws Exception {
-    String root = pinned("a.vtt", "WEBVTT", "app.WebManifest", "{}");
+  void get_otherWebFiles_haveTheirRegisteredTypes() throws Exception {
+    String root = pinned("a.vtt", "WEBVTT", "app.WebManifest", "{}", "song", "ID3\4\0");
+    assertEquals("audio/mpeg", gateway.get(root + "/song").getMediaType());
     assertEquals("text/vtt", gateway.get(root + "/a.vtt").getMediaType());
     assertEquals(
         "application/manifest+json", gateway.get(root + "/app.WebManifest").getMediaType());
