@@ -41,6 +41,9 @@ public final class FeedFollower<T> {
   private Runnable onGap = () -> {};
   private boolean rescan;
 
+  /// Whether [#rescan] was called since the last [#step], which may load another scan position.
+  private boolean justRequested;
+
   /// The stored progress as of the last read or write.
   private @Nullable Progress saved;
 
@@ -131,6 +134,7 @@ public final class FeedFollower<T> {
 
   /// Requests another scan. A running one finishes first, so that requests cannot starve its end.
   public void rescan() {
+    justRequested = true;
     rescan = scan.hasEnded() || !scan.position().isEmpty();
   }
 
@@ -167,9 +171,13 @@ public final class FeedFollower<T> {
       boolean requested = rescan && (saved == null || !saved.rescan());
       resume(stored == null ? new Progress("", "", false) : stored);
       rescan |= requested;
+      if (justRequested) {
+        rescan();
+      }
     }
     saved = stored;
     boolean more = follow(changed);
+    justRequested = false;
     more |= scan(scanned);
     Progress reached = progress();
     // Saving is itself a commit, which must not cause the next save.
