@@ -1,5 +1,7 @@
 package dev.pinfold.cli.client;
 
+import java.util.List;
+
 /// The server APIs that commands call.
 enum Api {
   CLUSTER("the IPFS Cluster API", "Pinfold, as IPFS Cluster", "--host", "PINFOLD_HOST", 9094),
@@ -37,6 +39,18 @@ enum Api {
   /// The environment variable that sets the address.
   String variable() {
     return variable;
+  }
+
+  /// The options that supply credentials, with the preferred one first.
+  List<String> credentialOptions() {
+    return this == ADMIN ? List.of("--token-file") : List.of("--credentials-file", "--basic-auth");
+  }
+
+  /// The environment variables that supply credentials.
+  List<String> credentialVariables() {
+    return this == ADMIN
+        ? List.of("PINFOLD_TOKEN_FILE")
+        : List.of("PINFOLD_CREDENTIALS_FILE", "CLUSTER_CREDENTIALS");
   }
 
   /// The default port.

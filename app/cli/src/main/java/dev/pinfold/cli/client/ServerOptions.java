@@ -24,7 +24,6 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
@@ -136,17 +135,8 @@ public final class ServerOptions {
 
   /// Returns a client for the cluster API.
   public ApiClient cluster() {
-    if (isGiven("--token-file")
-        && Stream.of("--host", "--basic-auth", "--credentials-file").noneMatch(this::isGiven)
-        && Stream.of("PINFOLD_HOST", "CLUSTER_CREDENTIALS", "PINFOLD_CREDENTIALS_FILE")
-            .allMatch(name -> variable(name) == null)) {
-      // The default credentials would act for another owner than the token's.
-      throw new ParameterException(
-          command.commandLine(),
-          "this command uses the IPFS Cluster API, which does not accept --token-file;"
-              + " pass --credentials-file instead");
-    }
-    Choice choice = choose(Api.CLUSTER, host, ClientProfile::host);
+    requireOwnOptions(Api.CLUSTER, Api.ADMIN);
+    Choice choice = choose(Api.CLUSTER);
     String user = isGiven("--basic-auth") ? basicAuth : null;
     if (user == null && !isGiven("--credentials-file") && profile == null) {
       user = variable("CLUSTER_CREDENTIALS");
@@ -166,7 +156,8 @@ public final class ServerOptions {
 
   /// Returns a client for the admin API.
   public ApiClient admin() {
-    Choice choice = choose(Api.ADMIN, admin, ClientProfile::admin);
+    requireOwnOptions(Api.ADMIN, Api.CLUSTER);
+    Choice choice = choose(Api.ADMIN);
     String token =
         TokenFile.read(
             file(
@@ -207,22 +198,49 @@ public final class ServerOptions {
 
   /// Returns the admin API address as the user wrote it.
   public String adminAddress() {
-    return choose(Api.ADMIN, admin, ClientProfile::admin).address();
+    return choose(Api.ADMIN).address();
   }
 
-  private Choice choose(
-      Api api, String given, Function<ClientProfile, @Nullable String> ofProfile) {
-    if (isGiven(api.option())) {
-      return new Choice(given, null, "");
+  /// Rejects an address or credential that applies only to the other API. The command would
+  /// otherwise act on the default server, or as another owner.
+  private void requireOwnOptions(Api used, Api other) {
+    if (isGiven(used.option())) {
+      return;
     }
-    String name = profile;
-    if (name == null) {
-      String variable = variable(api.variable());
-      if (variable != null) {
-        return new Choice(variable, null, "");
+    boolean selected = profile == null && variable(used.variable()) != null;
+    if ((isGiven(other.option()) || !selected)
+        && !choose(other).address().equals(fromProfile(other).address())) {
+      String source = isGiven(other.option()) ? other.option() : other.variable();
+      throw unused(used, source, used.option());
+    }
+    if (!selected
+        && used.credentialOptions().stream().noneMatch(this::isGiven)
+        && used.credentialVariables().stream().allMatch(name -> variable(name) == null)) {
+      for (String option : other.credentialOptions()) {
+        if (isGiven(option)) {
+          throw unused(used, option, used.credentialOptions().getFirst());
+        }
       }
-      name = variable("PINFOLD_PROFILE");
     }
+  }
+
+  private ParameterException unused(Api used, String given, String needed) {
+    return new ParameterException(
+        command.commandLine(),
+        "this command uses %s, to which %s does not apply; pass %s"
+            .formatted(used.words(), given, needed));
+  }
+
+  private Choice choose(Api api) {
+    if (isGiven(api.option())) {
+      return new Choice(api == Api.ADMIN ? admin : host, null, "");
+    }
+    String variable = profile == null ? variable(api.variable()) : null;
+    return variable == null ? fromProfile(api) : new Choice(variable, null, "");
+  }
+
+  private Choice fromProfile(Api api) {
+    String name = profile == null ? variable("PINFOLD_PROFILE") : profile;
     Path file = ClientProfile.file(environment());
     Map<String, ClientProfile> all = ClientProfile.read(file);
     ClientProfile known = all.get(name == null ? DEFAULT_PROFILE : name);
@@ -243,7 +261,7 @@ public final class ServerOptions {
                               + api.option()
                           : "available profiles: " + String.join(", ", all.keySet())));
     }
-    String address = known == null ? null : ofProfile.apply(known);
+    String address = known == null ? null : api == Api.ADMIN ? known.admin() : known.host();
     return new Choice(
         address == null ? "http://127.0.0.1:" + api.port() : address,
         known,
