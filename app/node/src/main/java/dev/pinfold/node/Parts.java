@@ -73,7 +73,8 @@ public final class Parts {
   }
 
   /// Returns the parts' restrictions on the gateway.
-  static Takedowns takedowns(NodeConfig config, Clock clock, Runnable onReload, Closing closing) {
+  static Supplier<Takedowns> takedowns(
+      NodeConfig config, Clock clock, Runnable onReload, Closing closing) {
     return DenylistPart.takedowns(config, clock, onReload, closing);
   }
 

@@ -76,12 +76,12 @@ public final class Gateway implements AutoCloseable {
 
   final Settings settings;
   final GatewayAccess access;
+  final Supplier<Takedowns> takedowns;
   final EgressMeter meter;
   final ConnectionPool connections;
   final BlockCache cache;
   final ContentTypes types;
 
-  private final Takedowns takedowns;
   private final Supplier<@Nullable Fleet> fleet;
   private final MemoryPool budget;
   private final LongAdder cacheHits = new LongAdder();
@@ -93,7 +93,7 @@ public final class Gateway implements AutoCloseable {
   /// @param fleet returns null until the store is open
   public Gateway(
       Settings settings,
-      Takedowns takedowns,
+      Supplier<Takedowns> takedowns,
       GatewayAccess access,
       EgressMeter meter,
       Supplier<@Nullable Fleet> fleet) {
@@ -144,8 +144,9 @@ public final class Gateway implements AutoCloseable {
     switch (http.getMethod()) {
       case "GET", "HEAD" -> {
         ReaderRequest request = ReaderRequest.parse(http, settings.domains(), access);
-        Grant grant = admit(request);
-        try (ServedBlocks blocks = new ServedBlocks(this, request, grant, memory)) {
+        Takedowns denied = takedowns.get();
+        Grant grant = admit(request, denied);
+        try (ServedBlocks blocks = new ServedBlocks(this, request, grant, denied, memory)) {
           new Delivery(this, request, grant, reply, blocks).run();
           cacheHits.add(blocks.isCacheHit() ? 1 : 0);
         }
@@ -157,7 +158,7 @@ public final class Gateway implements AutoCloseable {
     }
   }
 
-  private Grant admit(ReaderRequest request) {
+  private Grant admit(ReaderRequest request, Takedowns denied) {
     Target target = request.target();
     if (target.path().indexOf('/') < 0 && request.http().getHeaders().contains("Service-Worker")) {
       throw new Rejection(400, "a service worker must not control all of /ipfs/");
@@ -166,7 +167,7 @@ public final class Gateway implements AutoCloseable {
       return new Grant(List.of(), 0, false, false, 0);
     }
     List<String> path = target.segments();
-    requireAllowed(target.root(), String.join("/", path));
+    denied.requireAllowed(target.root(), String.join("/", path));
     Grant grant =
         switch (request.decide(access, settings.proxies(), path)) {
           case Grant granted -> granted;
@@ -191,12 +192,6 @@ public final class Gateway implements AutoCloseable {
     return new Rejection(refusal.reason().status(), refusal.reason().message(), headers);
   }
 
-  void requireAllowed(Cid cid, String subpath) {
-    if (takedowns.denies(cid, subpath)) {
-      throw new Rejection(410, "the content is on the gateway's denylist");
-    }
-  }
-
   /// Responds if this is a request for delegated routing, and returns whether it is.
   private boolean route(Request http, Reply reply) throws IOException {
     HttpURI uri = http.getHttpURI();
@@ -215,7 +210,7 @@ public final class Gateway implements AutoCloseable {
             uri.getPath(),
             uri.getQuery(),
             cid ->
-                !takedowns.denies(cid, "")
+                !takedowns.get().denies(cid, "")
                         && access.admit(host, cid, List.of(), null, null) instanceof Grant grant
                     ? grant.pins()
                     : null,

@@ -25,6 +25,9 @@ final class ServedBlocks implements Blocks, AutoCloseable {
   private final RootSources sources;
   private final boolean cacheable;
 
+  /// One version selects the response, so that a reload cannot produce a mixture of two.
+  private Takedowns takedowns;
+
   private @Nullable HolderReader holders;
   private @Nullable DagPath current;
   private long checkedNanos = System.nanoTime();
@@ -35,10 +38,16 @@ final class ServedBlocks implements Blocks, AutoCloseable {
   private byte[] last = {};
   private boolean usedCache;
 
-  ServedBlocks(Gateway gateway, ReaderRequest request, Grant grant, Reservation memory) {
+  ServedBlocks(
+      Gateway gateway,
+      ReaderRequest request,
+      Grant grant,
+      Takedowns takedowns,
+      Reservation memory) {
     this.gateway = gateway;
     this.request = request;
     this.grant = grant;
+    this.takedowns = takedowns;
     this.memory = memory;
     this.sources = new RootSources(gateway, request, grant);
     this.cacheable = sources.hasReplica();
@@ -96,7 +105,7 @@ final class ServedBlocks implements Blocks, AutoCloseable {
 
   @Override
   public void check(Cid cid, String subpath) {
-    gateway.requireAllowed(cid, subpath);
+    takedowns.requireAllowed(cid, subpath);
     if (!grant.wholeDag()
         && !cid.multihash().equals(request.target().root().multihash())
         && !gateway.access.permitsBelow(grant, cid)) {
@@ -106,7 +115,7 @@ final class ServedBlocks implements Blocks, AutoCloseable {
 
   @Override
   public void enter(DagPath path) {
-    path.forEachSuffix(gateway::requireAllowed);
+    path.forEachSuffix(takedowns::requireAllowed);
     check(path.cid(), "");
     current = path;
   }
@@ -115,7 +124,8 @@ final class ServedBlocks implements Blocks, AutoCloseable {
   void recheck() {
     if (current != null && System.nanoTime() - checkedNanos > RECHECK_NANOS) {
       checkedNanos = System.nanoTime();
-      current.forEachSuffix(gateway::requireAllowed);
+      takedowns = gateway.takedowns.get();
+      current.forEachSuffix(takedowns::requireAllowed);
     }
   }
 

@@ -3,6 +3,7 @@ package dev.pinfold.node.denylist;
 import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.gateway.Takedowns;
 import dev.pinfold.http.admin.parts.Denylist;
 import dev.pinfold.model.Cid;
 import dev.pinfold.pins.service.ContentFilter;
@@ -80,13 +81,21 @@ final class DenylistFiles implements Denylist, ContentFilter {
     return find(ContentPath.parse(path));
   }
 
-  /// A path without a rule of its own follows the rule for its root, which resolving would read.
   private @Nullable Denial find(ContentPath path) {
+    return find(states(), path);
+  }
+
+  /// Returns the current rules of each file, the last file first.
+  private List<DenylistFile.State> states() {
+    return files.reversed().stream().map(DenylistFile::state).toList();
+  }
+
+  /// A path without a rule of its own follows the rule for its root, which resolving would read.
+  private static @Nullable Denial find(List<DenylistFile.State> states, ContentPath path) {
     if (RuleSet.EMPTY.containsKey(path.name())) {
       return null;
     }
-    for (DenylistFile file : files.reversed()) {
-      DenylistFile.State state = file.state();
+    for (DenylistFile.State state : states) {
       RuleSet rules = state.rules();
       RuleSet.Match match = rules.match(path);
       if (match == null && state.earlier() != null) {
@@ -97,18 +106,24 @@ final class DenylistFiles implements Denylist, ContentFilter {
         return match.denies() ? new Denial(rules.name(), match.line(), match.reason()) : null;
       }
     }
-    return path.subpath().isEmpty() ? null : find(path.root());
+    return path.subpath().isEmpty() ? null : find(states, path.root());
+  }
+
+  /// Returns the current rules, which a later reload does not change.
+  Takedowns snapshot() {
+    List<DenylistFile.State> states = states();
+    return (cid, subpath) -> deniesAnyCodec(states, cid, subpath);
   }
 
   /// Returns whether a path is denied. A Bad Bits hash includes the codec, which a reader can
   /// change without changing the block, so the common codecs are all tried.
-  boolean deniesAnyCodec(Cid cid, String subpath) {
+  private static boolean deniesAnyCodec(List<DenylistFile.State> states, Cid cid, String subpath) {
     String name = cid.multihash().toBase58();
     return LongStream.of(cid.codec(), Cid.DAG_PB, Cid.RAW, Cid.DAG_CBOR)
         .distinct()
         .anyMatch(
             codec ->
-                find(new ContentPath(false, name, Cid.v1(codec, cid.multihash()), subpath))
+                find(states, new ContentPath(false, name, Cid.v1(codec, cid.multihash()), subpath))
                     != null);
   }
 

@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 
 /// The denylist of `denylist.files`.
 public final class DenylistPart implements Part {
@@ -72,16 +73,16 @@ public final class DenylistPart implements Part {
 
   /// Loads the denylist for the gateway, which also runs on followers, and keeps it current.
   /// @param onReload runs after a file has been read again
-  public static Takedowns takedowns(
+  public static Supplier<Takedowns> takedowns(
       NodeConfig config, Clock clock, Runnable onReload, Closing closing) {
     if (config.denylistFiles().isEmpty()) {
-      return (_, _) -> false;
+      return () -> (_, _) -> false;
     }
     DenylistFiles denylist = new DenylistFiles(config.denylistFiles(), copies(config, true), clock);
     PeriodicTask reload = reloading(denylist, onReload, () -> {});
     closing.add("gateway denylist", reload::close);
     reload.startAfter(POLL);
-    return denylist::deniesAnyCodec;
+    return denylist::snapshot;
   }
 
   /// Applies the denylist to the services of an offline command.

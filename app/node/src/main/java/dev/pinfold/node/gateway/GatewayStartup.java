@@ -70,7 +70,7 @@ public final class GatewayStartup {
   /// @param recorder applies a batch of counts on the leader
   public static Listener start(
       ServerProcess process,
-      Takedowns takedowns,
+      Supplier<Takedowns> takedowns,
       ServicesReader store,
       Supplier<Gateway.@Nullable Fleet> fleet,
       Consumer<EgressBatch> recorder,

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.pinfold.documents.Database;
+import dev.pinfold.gateway.Takedowns;
 import dev.pinfold.http.admin.parts.Denylist;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Multihash;
@@ -109,6 +110,20 @@ class DenylistFilesTest {
       assertDenied(list(space + rule + space), rule, "");
       assertDenied(list(rule + space + " # a comment"), rule, "");
     }
+  }
+
+  @Test
+  void snapshot_afterAReload_keepsItsVersion() throws IOException {
+    DenylistFiles list = list("/ipfs/" + cid(1) + "\n");
+    Takedowns before = list.snapshot();
+
+    write("0.deny", "/ipfs/" + cid(2) + "\n# end\n");
+    list.poll();
+    list.poll();
+
+    assertEquals(
+        List.of(true, false), List.of(before.denies(cid(1), ""), before.denies(cid(2), "")));
+    assertTrue(list.snapshot().denies(cid(2), ""));
   }
 
   @Test
