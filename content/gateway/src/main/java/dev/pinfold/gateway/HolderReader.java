@@ -4,7 +4,6 @@ import dev.pinfold.base.LogText;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.content.blocks.BlockDecoder;
 import dev.pinfold.content.car.CarReader;
-import dev.pinfold.gateway.dag.Blocks;
 import dev.pinfold.gateway.dag.FilePart;
 import dev.pinfold.gateway.holders.Holder;
 import dev.pinfold.model.Cid;
@@ -139,7 +138,7 @@ final class HolderReader implements AutoCloseable {
     }
   }
 
-  /// See [Blocks#expectParts]. Inner nodes need no stream, because each has about 174 leaves.
+  /// Implements `Blocks.expectParts`. Inner nodes are few, and need no stream.
   boolean expectParts(Cid node, long offset, List<FilePart> parts) {
     if (rebuildsLeaves && parts.getFirst().size() > LeafStream.LEAF_BYTES_MAX) {
       return true;

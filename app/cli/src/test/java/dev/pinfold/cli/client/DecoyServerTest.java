@@ -67,11 +67,10 @@ class DecoyServerTest {
   void start() throws IOException {
     decoy = Recorder.start();
     named = Recorder.start();
-    String profile = "default: {host: '%s', admin: '%<s', token-file: %s, credentials-file: %s}";
-    environment =
-        Map.of(
-            "PINFOLD_PROFILES",
-            file(profile.formatted(decoy.url(), file("decoy"), file("decoy:decoy"))));
+    String profile =
+        "default: {host: '%s', admin: '%<s', token-file: %s, credentials-file: %s}"
+            .formatted(decoy.url(), file("decoy"), file("decoy:decoy"));
+    environment = Map.of("PINFOLD_PROFILES", file(profile));
   }
 
   @AfterEach
