@@ -116,16 +116,15 @@ public final class UploadHandler {
       run.run(
           (root, existing) ->
               merged(
-                  new PinSpec.Builder()
-                      .name(newName(name, run.fileName(root), existing, owner))
-                      .build(),
+                  new PinSpec.Builder().name(newName(name, run, root, existing)).build(),
                   existing));
       return run.pinnedRoots();
     }
   }
 
   /// Returns the name for a root's request, or an empty string to keep the existing one.
-  private String newName(String given, String file, PinSpec existing, Supplier<Owner> owner) {
+  private static String newName(String given, UploadRun run, Cid root, PinSpec existing) {
+    String file = run.fileName(root);
     // The CLI sends the file name if the user has chosen no name.
     if (!existing.name().isEmpty() && (given.isEmpty() || given.equals(file))) {
       return "";
@@ -135,7 +134,7 @@ public final class UploadHandler {
     }
     // With the site's name, a visitor's upload to a signed URL would replace the site.
     String name = SpecRules.shortenedName(file);
-    return name.equals(uploads().siteOf(owner.get())) ? "" : name;
+    return name.equals(run.site()) ? "" : name;
   }
 
   /// Runs an upload of the proxy, and responds with the lines that the daemon would send.

@@ -84,7 +84,11 @@ final class UploadRun implements AutoCloseable {
   private final Set<Cid> rootCids = rootNames.keySet();
   private SpoolFile response;
   private Map<Cid, List<String>> allocations = Map.of();
-  private volatile @Nullable String onlyEntry;
+
+  /// The names in the latest conversion of the form; null unless it contains files.
+  private @Nullable FormTree tree;
+
+  private @Nullable String site;
   private long contentBytes;
   private long rootNameChars;
 
@@ -111,9 +115,8 @@ final class UploadRun implements AutoCloseable {
   }
 
   private FormConverter newConverter() {
-    return new FormConverter(
-        dialect,
-        command.format() == Format.FILES ? new FormTree(command.wrapped(), source::hold) : null);
+    tree = command.format() == Format.FILES ? new FormTree(command.wrapped(), source::hold) : null;
+    return new FormConverter(dialect, tree);
   }
 
   /// Receives, stores and pins the content. On every route, the parameter `class` names its class.
@@ -181,14 +184,15 @@ final class UploadRun implements AutoCloseable {
   /// Returns the name of the file or directory that a root came from. A wrapping directory has
   /// that of its only entry, or else an empty one.
   String fileName(Cid root) {
-    return command.wrapped() && command.format() == Format.FILES
-        ? Objects.requireNonNullElse(onlyEntry, "")
-        : rootNames.getOrDefault(root, "");
+    return command.wrapped() && tree != null ? tree.onlyEntry() : rootNames.getOrDefault(root, "");
   }
 
-  private void noteEntry(String path) {
-    String top = path.replaceFirst("^(\\.?/)++", "").split("/", 2)[0];
-    onlyEntry = onlyEntry == null || top.equals(onlyEntry) ? top : "";
+  /// Returns the pin name of the owner's site, which is read once for all roots.
+  String site() {
+    if (site == null) {
+      site = uploads.siteOf(owner.get());
+    }
+    return site;
   }
 
   // ---- from the client to the spool
@@ -220,7 +224,6 @@ final class UploadRun implements AutoCloseable {
 
   private void copy(UploadAdmission admission, String name, InputStream content, OutputStream out)
       throws IOException {
-    noteEntry(name);
     LongConsumer count =
         bytes -> {
           contentBytes += bytes;
@@ -403,7 +406,6 @@ final class UploadRun implements AutoCloseable {
 
   /// Copies a file of a stored source, whose size and blocks have been checked.
   private void forward(String name, InputStream content, OutputStream out) throws IOException {
-    noteEntry(name);
     if (command.format() != Format.CARS) {
       content.transferTo(out);
       return;

@@ -8,8 +8,10 @@ import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.StringJoiner;
 import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
 
 /// Rejects the names of a form that Kubo would skip, alter or reject without naming them. All names
 /// have one character per byte. One object checks one form.
@@ -30,6 +32,9 @@ public final class FormTree {
   private String lastFile = "";
   private String lastTop = "";
 
+  /// Another thread reads it after the conversion. It is null before the first part.
+  private volatile @Nullable String onlyTop;
+
   /// @param wrapped whether the top-level entries share a directory; otherwise each is a root
   /// @param memory reserves bytes until the upload ends
   public FormTree(boolean wrapped, LongConsumer memory) {
@@ -42,6 +47,8 @@ public final class FormTree {
   /// @throws ProblemException `invalid_file_name`
   void add(String name, boolean directory) {
     String path = normalized(name);
+    String top = path.split("/", 2)[0];
+    onlyTop = onlyTop == null || top.equals(onlyTop) ? top : "";
     if (path.isEmpty()) {
       // Kubo names such a file after its CID.
       return;
@@ -50,7 +57,6 @@ public final class FormTree {
       throw invalid(lastFile, "it is both a file and a directory");
     }
     lastFile = directory ? "" : path;
-    String top = path.split("/", 2)[0];
     boolean newRoot = !wrapped && !top.equals(lastTop);
     lastTop = top;
     if (!wrapped && !directory && top.equals(path)) {
@@ -65,6 +71,15 @@ public final class FormTree {
       remember(path.substring(0, slash), true);
     }
     remember(path, directory);
+  }
+
+  /// Returns the name of the only top-level entry as text, or an empty string if there are several.
+  public String onlyEntry() {
+    return text(Objects.requireNonNullElse(onlyTop, ""));
+  }
+
+  private static String text(String name) {
+    return new String(name.getBytes(ISO_8859_1), UTF_8);
   }
 
   private static String normalized(String name) {
@@ -94,13 +109,12 @@ public final class FormTree {
   }
 
   static ProblemException invalid(String name, String reason) {
-    String text = new String(name.getBytes(ISO_8859_1), UTF_8);
     return new ProblemException(
         Problem.of(
                 Problem.Kind.INVALID,
                 ErrorCodes.INVALID_FILE_NAME,
                 "The upload has a file name that cannot be stored as it was sent.")
-            .with("file", text)
+            .with("file", text(name))
             .with("reason", reason));
   }
 }

@@ -6,6 +6,7 @@ import dev.pinfold.http.cluster.UploadHandler.Root;
 import dev.pinfold.http.error.Failure;
 import dev.pinfold.http.error.FailureException;
 import dev.pinfold.http.json.Json;
+import dev.pinfold.model.Cid;
 import dev.pinfold.model.Rfc3339;
 import dev.pinfold.pins.service.Services;
 import java.io.IOException;
@@ -169,10 +170,9 @@ final class TusResource {
   /// a new one.
   private UploadRecord requirePinned(UploadRecord record) {
     if (record.state() instanceof UploadRecord.Complete(List<Root> roots)) {
-      for (Root root : roots) {
-        if (!UploadCompletion.isRequested(services, record, root.cid())) {
-          throw UploadErrors.unpinned(root.cid());
-        }
+      Cid removed = UploadCompletion.firstUnrequested(services, record, roots);
+      if (removed != null) {
+        throw UploadErrors.unpinned(removed);
       }
     }
     return record;

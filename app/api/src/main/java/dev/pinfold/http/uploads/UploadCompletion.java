@@ -17,6 +17,7 @@ import dev.pinfold.http.limit.RequestPermit;
 import dev.pinfold.http.limit.RequestsInFlight;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
+import dev.pinfold.pins.PinBatches;
 import dev.pinfold.pins.PinEvent;
 import dev.pinfold.pins.service.Services;
 import java.io.BufferedInputStream;
@@ -28,6 +29,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /// One attempt to store and pin a resumable upload whose bytes have all arrived.
 ///
@@ -71,7 +73,7 @@ final class UploadCompletion implements UploadSource {
   private UploadRecord.State complete(UploadHandler handler) {
     try {
       if (record.state() instanceof UploadRecord.Pinning earlier) {
-        if (earlier.roots().stream().allMatch(root -> isRequested(services, record, root.cid()))) {
+        if (firstUnrequested(services, record, earlier.roots()) == null) {
           return new UploadRecord.Complete(earlier.roots());
         }
         checkNotRemoved(earlier);
@@ -109,13 +111,20 @@ final class UploadCompletion implements UploadSource {
     }
   }
 
-  /// Returns whether the upload's owner has a request for a root.
-  static boolean isRequested(Services services, UploadRecord record, Cid root) {
-    Pin pin = services.store().pin(root);
-    return pin != null
-        && pin.requests().stream()
-            .anyMatch(
-                ref -> ref.keyed() && ref.isActive() && ref.owner() == record.grant().owner());
+  /// Returns the first root for which the upload's owner has no request, or null.
+  static @Nullable Cid firstUnrequested(Services services, UploadRecord record, List<Root> roots) {
+    List<Cid> cids = roots.stream().map(Root::cid).toList();
+    List<@Nullable Pin> pins = PinBatches.abridged(services.store(), cids);
+    for (int i = 0; i < cids.size(); i++) {
+      Pin pin = pins.get(i);
+      if (pin == null
+          || pin.requests().stream()
+              .noneMatch(
+                  ref -> ref.keyed() && ref.isActive() && ref.owner() == record.grant().owner())) {
+        return cids.get(i);
+      }
+    }
+    return null;
   }
 
   private void checkNotRemoved(UploadRecord.Pinning earlier) {
