@@ -12,6 +12,19 @@
 # The Debian release that provides the JDK for older releases, and the directory for that JDK, which find_jdk searches.
 readonly DEBIAN_WITH_JDK=trixie FOLDER_OF_JDK=/opt/java/openjdk-$REQUIRED_JAVA
 
+# The Maven release that install_maven provides, and its directory, which find_maven searches.
+readonly MAVEN_RELEASE=3.10.3
+readonly FOLDER_OF_MAVEN=/opt/apache-maven-$MAVEN_RELEASE
+
+# Returns 0 if Maven 3.10 or newer is on the PATH, which it extends if necessary. Reading the version from the name of a library
+# avoids starting a JVM. The build itself checks a Maven with another layout.
+find_maven() {
+  local program
+  [ ! -x "$FOLDER_OF_MAVEN/bin/mvn" ] || PATH=$FOLDER_OF_MAVEN/bin:$PATH
+  program=$(command -v mvn) && program=$(readlink -f "$program") || return 1
+  ! compgen -G "${program%/bin/*}/lib/maven-core-3.[0-9x].*" >/dev/null
+}
+
 say() { printf 'pinfold: %s\n' "$*" >&2; }
 
 # Fills the array "missing" with the named tools that are not installed.
@@ -21,7 +34,7 @@ look_for() {
   for tool in "$@"; do
     case "$tool" in
       jdk) find_jdk || missing+=(jdk) ;;
-      maven) command -v mvn >/dev/null || missing+=(maven) ;;
+      maven) find_maven || missing+=(maven) ;;
     esac
   done
 }
@@ -29,7 +42,7 @@ look_for() {
 names_of() {
   case "$*" in
     jdk) echo "a JDK $REQUIRED_JAVA or newer" ;;
-    maven) echo 'Maven 3.8.7 or newer' ;;
+    maven) echo 'Maven 3.10 or newer' ;;
     *) echo "$(names_of jdk) and $(names_of maven)" ;;
   esac
 }
@@ -44,7 +57,7 @@ require_tools() {
     look_for "$@"
     [ ${#missing[@]} != 0 ] || return 0
   fi
-  say "this command requires $(names_of "${missing[@]}"): install the packages openjdk-$REQUIRED_JAVA-jdk-headless (or temurin-$REQUIRED_JAVA-jdk) and maven, or run ${root:-.}/dev tools as root"
+  say "this command requires $(names_of "${missing[@]}"): install the package openjdk-$REQUIRED_JAVA-jdk-headless (or temurin-$REQUIRED_JAVA-jdk) and Apache Maven, or run ${root:-.}/dev tools as root"
   exit 1
 }
 
@@ -77,7 +90,13 @@ install_package() {
   return 1
 }
 
-install_maven() { install_package maven; }
+# Distributions package an older Maven, which downloads the required one from the user's configured repositories.
+install_maven() {
+  command -v mvn >/dev/null || install_package maven || return 1
+  say "unpacking Maven $MAVEN_RELEASE into $FOLDER_OF_MAVEN"
+  (cd / && quietly mvn -B dependency:unpack -Dartifact="org.apache.maven:apache-maven:$MAVEN_RELEASE:tar.gz:bin" \
+    -DoutputDirectory="${FOLDER_OF_MAVEN%/*}" -DmarkersDirectory="$FOLDER_OF_MAVEN")
+}
 
 install_jdk() {
   install_package "openjdk-$REQUIRED_JAVA-jdk-headless" "temurin-$REQUIRED_JAVA-jdk" && return 0

@@ -1,8 +1,8 @@
 # Sourced by ./dev and .ci/run: locates Node.js for the tests that run clients from npm.
 #
-# has_node  returns 0 if Node.js 20 or newer and npm are installed. NodeJs.java performs the same check in the tests.
+# has_node  returns 0 if Node.js 26 or newer and npm are installed. NodeJs.java performs the same check in the tests.
 
-readonly REQUIRED_NODE=20
+readonly REQUIRED_NODE=26
 
 has_node() {
   local version

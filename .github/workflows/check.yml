@@ -40,6 +40,10 @@ jobs:
         with:
           go-version: stable
           cache: false
+      - uses: actions/setup-python@v6
+        if: matrix.suite == 'feeds' || matrix.suite == 'packages'
+        with:
+          python-version-file: .python-version
       # Cassandra needs this version, which Debian 13 lacks. .ci/run installs the JDK for Pinfold.
       - uses: actions/setup-java@v5
         with:
@@ -72,6 +76,8 @@ jobs:
         with:
           distribution: temurin
           java-version: 25
+      - name: Install Maven
+        run: sudo env JAVA_HOME="$JAVA_HOME" ./dev tools
       - name: Start ScyllaDB
         run: |
           docker run --detach --name scylla --publish 127.0.0.1:9042:9042 scylladb/scylla:2025.4 \

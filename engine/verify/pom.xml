@@ -71,7 +71,7 @@
       <!-- Real nested JSON: the npm package mime-db. -->
       <groupId>org.webjars.npm</groupId>
       <artifactId>mime-db</artifactId>
-      <version>1.52.0</version>
+      <version>1.54.0</version>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -14,11 +14,6 @@
   <name>Pinfold BigQuery driver</name>
   <description>The optional driver of the BigQuery sink.</description>
 
-  <properties>
-    <!-- The version of the annotations that Google's libraries require. -->
-    <errorprone.version>2.52.0</errorprone.version>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>dev.pinfold</groupId>

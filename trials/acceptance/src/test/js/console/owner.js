@@ -66,7 +66,7 @@ await check('the Helia example, as it is copied, pins content that only a Helia 
   mkdirSync(`${directory}/node_modules`)
   symlinkSync(`${fixtures.clients}/node_modules/@ipfs-shipyard`, `${directory}/node_modules/@ipfs-shipyard`)
   symlinkSync(`${fixtures.helia}/node_modules/@multiformats`, `${directory}/node_modules/@multiformats`)
-  equal(await execute(fixtures.node, [`${fixtures.helia}/pin-example.mjs`, `${directory}/pin.mjs`, 'added to Helia'], { PINFOLD_TOKEN: second }), 'pinned\n')
+  equal(await execute(process.execPath, [`${fixtures.helia}/pin-example.mjs`, `${directory}/pin.mjs`, 'added to Helia'], { PINFOLD_TOKEN: second }), 'pinned\n')
   equal(await ipfs('cat', '--offline', cidOf('added to Helia')), 'added to Helia')
 })
 

@@ -37,7 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 class RealDataTest {
 
   private static final ObjectMapper MAPPER = new ObjectMapper();
-  private static final String MIME = "/META-INF/resources/webjars/mime-db/1.52.0/db.json";
+  private static final String MIME = "/META-INF/resources/webjars/mime-db/1.54.0/db.json";
 
   @TempDir java.nio.file.Path directory;
   private Database database;
@@ -164,12 +164,11 @@ class RealDataTest {
       answers.add(pairs);
     }
     TreeSet<String> naive = new TreeSet<>();
-    expected.forEach(
-        (id, type) -> {
-          if (type.path("source").asText().equals("iana")) {
-            type.path("extensions").forEach(e -> naive.add("." + e.asText() + " " + id));
-          }
-        });
+    expected.forEach((id, type) -> {
+      if (type.path("source").asText().equals("iana")) {
+        type.path("extensions").forEach(e -> naive.add("." + e.asText() + " " + id));
+      }
+    });
     answers.forEach(answer -> assertEquals(naive, answer));
   }
 

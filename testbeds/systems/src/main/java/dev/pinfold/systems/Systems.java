@@ -438,9 +438,4 @@ public final class Systems {
                 .formatted(http.replace("PORT", "" + system.port())));
     return system.run("event method", words("/usr/sbin/nginx", "-p", system.home(), "-c", file));
   }
-
-  /// Returns Node.js 24, for clients that do not run on the oldest supported version.
-  public static Path node24() throws IOException {
-    return Installed.conda("nodejs24").resolve("bin/node");
-  }
 }

@@ -8,7 +8,6 @@ import dev.pinfold.acceptance.fixtures.PinfoldCommand;
 import dev.pinfold.systems.Kubo;
 import dev.pinfold.systems.Ports;
 import dev.pinfold.systems.Scale;
-import dev.pinfold.systems.Systems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -58,7 +57,6 @@ class ConsoleTest {
           "owner.js",
           Map.of(
               "client", client.repository(),
-              "node", Systems.node24(),
               "clients", NpmProject.ensure("clients").directory(),
               "helia", NpmProject.ensure("helia").directory()));
     }

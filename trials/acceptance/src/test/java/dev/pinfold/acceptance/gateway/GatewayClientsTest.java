@@ -11,7 +11,6 @@ import dev.pinfold.acceptance.fixtures.Programs;
 import dev.pinfold.base.Sha256;
 import dev.pinfold.systems.Kubo;
 import dev.pinfold.systems.Ports;
-import dev.pinfold.systems.Systems;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,7 +28,6 @@ class GatewayClientsTest {
   void kuboAndVerifiedFetchFindAndRetrievePinnedContent(@TempDir Path directory) throws Exception {
     // Nothing can be installed inside the namespace.
     Kubo.program();
-    Systems.node24();
     NpmProject.ensure("helia");
     LoopbackNamespace.run(GatewayClientsTest.class, directory);
   }
@@ -67,7 +65,7 @@ class GatewayClientsTest {
 
       ProcessBuilder helia =
           new ProcessBuilder(
-                  Systems.node24().toString(),
+                  "node",
                   "verified-fetch.mjs",
                   url,
                   root,
