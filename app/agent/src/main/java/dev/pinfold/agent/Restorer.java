@@ -18,6 +18,7 @@ import dev.pinfold.model.Cid;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
@@ -40,6 +41,9 @@ final class Restorer {
   /// it.
   private static final Duration PAUSE = Duration.ofSeconds(15);
 
+  private static final Duration SHORTFALL_KEPT = Duration.ofHours(6);
+  private static final int SHORTFALLS_MAX = 10_000;
+
   private final String peer;
   private final KuboBlocks blocks;
   private final Coordinator coordinator;
@@ -49,6 +53,9 @@ final class Restorer {
 
   /// To limit memory, only one restore downloads a segment while it imports the previous one.
   private final Semaphore prefetch = new Semaphore(1);
+
+  /// The expiry of each [shortfall][#recordShortfall], the oldest first. Guarded by this.
+  private final LinkedHashMap<String, Deadline> shortfalls = new LinkedHashMap<>();
 
   private volatile Deadline paused = Deadline.in(Duration.ZERO);
 
@@ -69,7 +76,7 @@ final class Restorer {
   /// not thrown, because the network may still have the content.
   ///
   /// @param admission receives the size of the content so far before each segment is stored, and
-  /// may throw
+  ///   may throw
   /// @return the size of the restored blocks
   /// @throws ProblemException `disk_full`, `interrupted`, or a failure of the daemon
   long restore(Run run, LongConsumer admission) {
@@ -102,6 +109,7 @@ final class Restorer {
         }
         run.progress(next);
       }
+      run.task.restored = total > 0;
       return total;
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -109,6 +117,25 @@ final class Restorer {
           Problem.of(Problem.Kind.CANCELLED, ErrorCodes.INTERRUPTED, "The fetch was cancelled."),
           e);
     }
+  }
+
+  /// Records that the backup lacks blocks of a DAG, for which the disk has no space. The next
+  /// attempts must claim that space first. Otherwise each would restore the blocks below the gap,
+  /// which garbage collection then removes.
+  synchronized void recordShortfall(String cid) {
+    shortfalls.putLast(cid, Deadline.in(SHORTFALL_KEPT));
+    if (shortfalls.size() > SHORTFALLS_MAX) {
+      shortfalls.pollFirstEntry();
+    }
+  }
+
+  synchronized void forgetShortfall(String cid) {
+    shortfalls.remove(cid);
+  }
+
+  synchronized boolean hasShortfall(String cid) {
+    Deadline expiry = shortfalls.get(cid);
+    return expiry != null && !expiry.passed();
   }
 
   /// Returns the size of the backed-up blocks that the daemon lacks, or any size above `room`.

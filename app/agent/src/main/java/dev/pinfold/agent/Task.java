@@ -33,6 +33,9 @@ final class Task {
   /// How often the item has entered [Stage#RESTORE]. It is used without the lock.
   final AtomicInteger restores = new AtomicInteger();
 
+  /// Whether the content backup has provided blocks. It is used without the lock.
+  volatile boolean restored;
+
   /// Whether the content backup could not be read. It is used without the lock.
   volatile boolean restoreFailed;
 

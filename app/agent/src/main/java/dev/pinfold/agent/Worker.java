@@ -172,7 +172,8 @@ final class Worker {
           switch (pinLocally(run, run.fresh)) {
             case PINNED -> repairer.isIntact(run) ? null : restoreOr(Stage.TRANSFER, run);
             case ROOT_MISSING -> restoreOr(Stage.SEARCH, run);
-            case INCOMPLETE -> restoreOr(Stage.TRANSFER, run);
+            case INCOMPLETE ->
+                restorer.hasShortfall(item.cid()) ? Stage.TRANSFER : restoreOr(Stage.TRANSFER, run);
           };
       // The local stage would read a large DAG once more than the transfer does.
       case RESTORE -> restoreWithinLimit(run) > LOCAL_BYTES_MAX ? Stage.TRANSFER : Stage.LOCAL;
@@ -275,15 +276,27 @@ final class Worker {
     budget.progress(latest, bytes);
   }
 
+  private DiskBudget.Claim claimSpace(Run run) {
+    String cid = run.item.cid();
+    if (!run.item.recursive()) {
+      return disk.claimBlock(run);
+    }
+    try {
+      DiskBudget.Claim claim =
+          disk.claimDag(run, Cid.parse(cid), found -> scrubber.record(cid, List.of(found)));
+      restorer.forgetShortfall(cid);
+      return claim;
+    } catch (ProblemException e) {
+      if (run.task.restored && DaemonProblem.is(e, ErrorCodes.DISK_FULL)) {
+        restorer.recordShortfall(cid);
+      }
+      throw e;
+    }
+  }
+
   private void fetchWithinLimit(Run run) {
     budget.begin(run.item);
-    try (DiskBudget.Claim claim =
-        run.item.recursive()
-            ? disk.claimDag(
-                run,
-                Cid.parse(run.item.cid()),
-                found -> scrubber.record(run.item.cid(), List.of(found)))
-            : disk.claimBlock(run)) {
+    try (DiskBudget.Claim claim = claimSpace(run)) {
       try {
         fetch(run, claim);
       } catch (ProblemException e) {

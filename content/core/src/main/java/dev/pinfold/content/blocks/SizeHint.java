@@ -107,7 +107,8 @@ public final class SizeHint {
         if (link.cid().codec() == Cid.DAG_PB) {
           sampled.add(link);
         }
-      } else if (expandable && expand(link.cid(), true)) {
+      } else if ((link.cid().codec() == Cid.DAG_PB && expand(link.cid(), false))
+          || (expandable && expand(link.cid(), true))) {
         total -= link.bytes();
       } else {
         missing += link.bytes();
