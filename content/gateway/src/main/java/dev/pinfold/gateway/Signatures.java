@@ -3,7 +3,9 @@ package dev.pinfold.gateway;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import java.util.List;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 
 /// Detects the formats that browsers display or load, with the type names that Kubo sends.
 ///
@@ -15,6 +17,11 @@ final class Signatures {
 
     Signature(String type, String start) {
       this(type, Pattern.compile(start, Pattern.DOTALL));
+    }
+
+    boolean canStartWith(int first) {
+      Matcher matcher = start.matcher(Character.toString(first));
+      return matcher.lookingAt() || matcher.hitEnd();
     }
   }
 
@@ -64,12 +71,18 @@ final class Signatures {
           new Signature("text/xml", BLANK + "<\\?xml"),
           new Signature("text/plain", "[^\\x00-\\x08\\x0B\\x0E-\\x1A\\x1C-\\x1F]*+\\z"));
 
+  /// The signatures that are possible for each first byte.
+  private static final List<List<Signature>> BY_FIRST_BYTE =
+      IntStream.range(0, 256)
+          .mapToObj(first -> ALL.stream().filter(each -> each.canStartWith(first)).toList())
+          .toList();
+
   private Signatures() {}
 
   /// Returns the media type of a file with these first bytes.
   static String typeOf(byte[] start) {
     String text = new String(start, ISO_8859_1);
-    for (Signature signature : ALL) {
+    for (Signature signature : start.length == 0 ? ALL : BY_FIRST_BYTE.get(start[0] & 0xff)) {
       if (signature.start().matcher(text).lookingAt()) {
         return signature.type();
       }
