@@ -137,7 +137,7 @@ final class TusResource {
       throw UploadErrors.tooLarge("bytes for this URL (bytes_max)", bytesMax);
     }
     String metadata = Objects.requireNonNullElse(exchange.header(UploadMetadata.HEADER), "");
-    UploadMetadata.parse(metadata);
+    UploadMetadata.validate(metadata);
     String secret = id + "-" + UploadSecrets.random();
     UploadRecord record = uploads.create(id, grant, UploadSecrets.hash(secret), length, metadata);
     created.run();
@@ -212,21 +212,20 @@ final class TusResource {
   }
 
   private byte[] status(UploadRecord record, long offset) {
-    return Json.document(
-        json -> {
-          json.beginObject()
-              .number("offset", offset)
-              .number("length", record.length())
-              .text("expires_at", Rfc3339.format(record.expires()));
-          switch (record.state()) {
-            case UploadRecord.Complete(List<Root> roots) ->
-                links.writeRoots(services, record.grant(), roots, json.text("state", "complete"));
-            case UploadRecord.Failed(Failure failure) ->
-                UploadRecord.write(failure, json.text("state", "failed"));
-            default -> json.text("state", "receiving");
-          }
-          json.endObject();
-        });
+    return Json.document(json -> {
+      json.beginObject()
+          .number("offset", offset)
+          .number("length", record.length())
+          .text("expires_at", Rfc3339.format(record.expires()));
+      switch (record.state()) {
+        case UploadRecord.Complete(List<Root> roots) ->
+            links.writeRoots(services, record.grant(), roots, json.text("state", "complete"));
+        case UploadRecord.Failed(Failure failure) ->
+            UploadRecord.write(failure, json.text("state", "failed"));
+        default -> json.text("state", "receiving");
+      }
+      json.endObject();
+    });
   }
 
   /// Handles `POST`, with which a client replaces a method that its environment lacks.
