@@ -88,7 +88,7 @@ final class OriginDialer {
         return List.of();
       }
     }
-    return addresses;
+    return List.copyOf(addresses);
   }
 
   /// Tries the addresses of one peer until a connection succeeds.

@@ -256,17 +256,16 @@ public final class Topology {
               ? allocateBy
               : Objects.requireNonNullElse(definition.allocateBy(), allocateBy);
       this.members = nodes.keySet().stream().filter(this::allows).sorted().toList();
-      nodes.forEach(
-          (peer, node) -> {
-            if (allows(peer) && node.tags().keySet().containsAll(levels)) {
-              List<String> path = new ArrayList<>();
-              for (String level : levels) {
-                path.add((path.isEmpty() ? "" : path.getLast()) + '\0' + node.tags().get(level));
-              }
-              paths.put(peer, List.copyOf(path));
-              peersByPath.merge(path, 1, Integer::sum);
-            }
-          });
+      nodes.forEach((peer, node) -> {
+        if (allows(peer) && node.tags().keySet().containsAll(levels)) {
+          List<String> path = new ArrayList<>();
+          for (String level : levels) {
+            path.add((path.isEmpty() ? "" : path.getLast()) + '\0' + node.tags().get(level));
+          }
+          paths.put(peer, List.copyOf(path));
+          peersByPath.merge(path, 1, Integer::sum);
+        }
+      });
     }
 
     /// Returns the peers of the class that are in a tier.
@@ -347,16 +346,15 @@ public final class Topology {
         List<String> own = path(peer);
         spread.remove(own);
         if (!spread.isVacant(own)) {
-          peersByPath.forEach(
-              (other, size) -> {
-                if (spread.compare(other, own) < 0 && spread.count(other.getLast()) < size) {
-                  better.add(other);
-                }
-              });
+          peersByPath.forEach((other, size) -> {
+            if (spread.compare(other, own) < 0 && spread.count(other.getLast()) < size) {
+              better.add(other);
+            }
+          });
         }
         spread.add(own);
       }
-      return better;
+      return Collections.unmodifiableSet(better);
     }
   }
 }

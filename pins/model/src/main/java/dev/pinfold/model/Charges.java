@@ -1,5 +1,6 @@
 package dev.pinfold.model;
 
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -54,7 +55,7 @@ public final class Charges {
         accounts.put(label.account(), owners.remove(label.owner()));
       }
     }
-    return accounts;
+    return Collections.unmodifiableMap(accounts);
   }
 
   /// Returns the bytes of each [tier account][TierLabel#account] on a pin. An owner pays for the
@@ -75,7 +76,7 @@ public final class Charges {
     Map<Integer, Long> accounts = new HashMap<>();
     hottest.forEach(
         (owner, label) -> accounts.put(label.account(), owners.getOrDefault(owner, 0L)));
-    return accounts;
+    return Collections.unmodifiableMap(accounts);
   }
 
   /// Returns the requests whose labels can select an account. A rejected request still counts as a
@@ -111,11 +112,10 @@ public final class Charges {
   public static boolean covers(@Nullable Pin pin, int owner, PinMode mode) {
     return pin != null
         && pin.requests().stream()
-            .anyMatch(
-                request ->
-                    request.isActive()
-                        && request.owner() == owner
-                        && (request.mode() == mode || mode == PinMode.DIRECT));
+            .anyMatch(request ->
+                request.isActive()
+                    && request.owner() == owner
+                    && (request.mode() == mode || mode == PinMode.DIRECT));
   }
 
   /// Returns whether the CID cannot have links, so that both modes keep the same bytes.

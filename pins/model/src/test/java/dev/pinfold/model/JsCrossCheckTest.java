@@ -37,8 +37,6 @@ class JsCrossCheckTest {
   private enum KnownDifference {
     /// go-cid reads a CID of version 0 behind a multibase prefix; the specification forbids it.
     WRAPPED_V0,
-    /// go-multibase ignores case in bases whose digits have one.
-    OTHER_CASE,
     /// JavaScript takes padding as optional, go-multibase does not.
     PADDING,
     /// JavaScript takes `=` for a digit if it does not stand at the end.
@@ -100,7 +98,6 @@ class JsCrossCheckTest {
     }
     System.out.println(texts.size() + " texts, known differences: " + met);
     assertTrue(met.containsKey(KnownDifference.WRAPPED_V0));
-    assertTrue(met.containsKey(KnownDifference.OTHER_CASE));
     assertTrue(met.containsKey(KnownDifference.PADDING));
   }
 
@@ -108,10 +105,6 @@ class JsCrossCheckTest {
     if (theirs.equals(REFUSED)) {
       if (ours.startsWith("0 ") && !text.startsWith("Qm")) {
         return KnownDifference.WRAPPED_V0;
-      }
-      String again = baseOf(text).encode(Cid.parse(text).bytes());
-      if (!again.equals(text) && again.equalsIgnoreCase(text)) {
-        return KnownDifference.OTHER_CASE;
       }
     } else if (ours.equals(REFUSED)) {
       if (text.replaceFirst("=+$", "").contains("=")) {

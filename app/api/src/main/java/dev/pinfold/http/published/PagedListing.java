@@ -107,14 +107,13 @@ final class PagedListing implements AutoCloseable {
     }
     endPage();
     index =
-        Json.document(
-            json ->
-                json.beginObject()
-                    .number("format", 1)
-                    .number("pins", pins)
-                    .number("size_bytes", bytes)
-                    .texts("pages", pages.keySet())
-                    .endObject());
+        Json.document(json ->
+            json.beginObject()
+                .number("format", 1)
+                .number("pins", pins)
+                .number("size_bytes", bytes)
+                .texts("pages", pages.keySet())
+                .endObject());
     version = digest(index);
   }
 
@@ -143,7 +142,7 @@ final class PagedListing implements AutoCloseable {
         }
       }
     }
-    return specs;
+    return List.copyOf(specs);
   }
 
   private static @Nullable PinSpec spec(@Nullable PinRequest request) {
@@ -176,20 +175,19 @@ final class PagedListing implements AutoCloseable {
             .sorted()
             .limit(TAGS_MAX)
             .toList();
-    return Json.document(
-        json -> {
-          json.beginObject().text("cid", cid);
-          if (!recursive) {
-            json.text("mode", PinMode.DIRECT.word());
-          }
-          if (size > 0) {
-            json.number("size_bytes", size);
-          }
-          if (!tags.isEmpty()) {
-            json.texts("tags", tags);
-          }
-          json.endObject();
-        });
+    return Json.document(json -> {
+      json.beginObject().text("cid", cid);
+      if (!recursive) {
+        json.text("mode", PinMode.DIRECT.word());
+      }
+      if (size > 0) {
+        json.number("size_bytes", size);
+      }
+      if (!tags.isEmpty()) {
+        json.texts("tags", tags);
+      }
+      json.endObject();
+    });
   }
 
   private void endPage() throws IOException {

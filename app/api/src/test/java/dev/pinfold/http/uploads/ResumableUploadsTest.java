@@ -102,9 +102,8 @@ class ResumableUploadsTest extends UploadFixture {
     expect(409, "upload_offset_mismatch", sendRest(upload, CONTENT, 300_001));
     expect(404, "upload_not_found", sendRest(altered(upload), CONTENT, 300_000));
     Map.of("Content-Type", 415, "Tus-Resumable", 412, "Upload-Offset", 400)
-        .forEach(
-            (name, status) ->
-                expect(status, send(patch(upload, CONTENT, 300_000, 300_001).with(name, "x"))));
+        .forEach((name, status) ->
+            expect(status, send(patch(upload, CONTENT, 300_000, 300_001).with(name, "x"))));
     expect(
         413,
         "upload_too_large",
@@ -160,9 +159,9 @@ class ResumableUploadsTest extends UploadFixture {
     String upload =
         create(
             creation("/v1/uploads?wrap=true", CONTENT.length)
-                .with("Upload-Metadata", "filename " + base64("é+ \"1\".txt")));
+                .with("Upload-Metadata", "filename " + base64("é\uFFFD+ \"1\".txt")));
     String cid = header(expect(204, sendRest(upload, CONTENT, 0)), "Pinfold-Cid");
-    assertEquals("é+ \"1\".txt", kubo.run("ls", cid).strip().split(" ", 3)[2]);
+    assertEquals("é\uFFFD+ \"1\".txt", kubo.run("ls", cid).strip().split(" ", 3)[2]);
   }
 
   @Test
@@ -244,14 +243,13 @@ class ResumableUploadsTest extends UploadFixture {
     String upload = halfSent();
     Semaphore proceed = new Semaphore(0);
     CompletableFuture<Thread> task = new CompletableFuture<>();
-    deny(
-        _ -> {
-          if (task.complete(Thread.currentThread())) {
-            proceed.acquireUninterruptibly();
-            throw new ProblemException(Problem.of(Problem.Kind.UNAVAILABLE, "outage", "outage"));
-          }
-          return false;
-        });
+    deny(_ -> {
+      if (task.complete(Thread.currentThread())) {
+        proceed.acquireUninterruptibly();
+        throw new ProblemException(Problem.of(Problem.Kind.UNAVAILABLE, "outage", "outage"));
+      }
+      return false;
+    });
     Thread client = sendInBackground(patch(upload, CONTENT, 300_000, CONTENT.length).finish());
     Thread pinning = task.get();
     client.interrupt();

@@ -213,10 +213,9 @@ public final class BackupPart implements Part {
       findings.addAll(examineArchive(config.backup()));
     }
     BackupCoverage.missing(config)
-        .forEach(
-            (data, advice) ->
-                findings.add(
-                    Finding.warning(SUBJECT, "no continuous backup covers the " + data, advice)));
+        .forEach((data, advice) ->
+            findings.add(
+                Finding.warning(SUBJECT, "no continuous backup covers the " + data, advice)));
     try {
       Backends.requireNoBulkLoad(config);
       UnfinishedRestore.requireNone(config);
@@ -253,7 +252,7 @@ public final class BackupPart implements Part {
         Instant end = kind.in(archive).timeline().stretches().getLast().to();
         findings.add(Finding.ok(SUBJECT, "the documents can be restored up to " + end));
       }
-      return findings;
+      return List.copyOf(findings);
     } catch (ProblemException e) {
       return List.of(Finding.failed(SUBJECT, e.problem().message(), MANUAL));
     }

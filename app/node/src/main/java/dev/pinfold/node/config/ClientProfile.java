@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -58,8 +59,9 @@ public record ClientProfile(
   }
 
   /// Reads a profiles file. Returns an empty map if the file does not exist.
+  ///
   /// @throws ProblemException `invalid_configuration` with all errors, or
-  ///     `configuration_unreadable`
+  ///   `configuration_unreadable`
   public static Map<String, ClientProfile> read(Path file) {
     if (!Files.exists(file)) {
       return Map.of();
@@ -91,7 +93,7 @@ public record ClientProfile(
                   "The profiles file is invalid.")
               .with(NodeConfig.MISTAKES, mistakes));
     }
-    return profiles;
+    return Collections.unmodifiableMap(profiles);
   }
 
   private static ClientProfile read(
@@ -103,19 +105,18 @@ public record ClientProfile(
     }
     members
         .members()
-        .forEach(
-            (key, given) -> {
-              String path = name + "." + key;
-              if (!KEYS.contains(key)) {
-                mistakes.add(
-                    ConfigMistake.unknownKey(
-                        path, ClosestName.of(key, KEYS), place(file, given.line())));
-              } else if (given instanceof ConfigValue.Text(String text, _)) {
-                texts.put(key, text);
-              } else if (!(given instanceof ConfigValue.Nothing(boolean explicit, _) && explicit)) {
-                mistakes.add(mistake(path, given, "is not a string", "", file));
-              }
-            });
+        .forEach((key, given) -> {
+          String path = name + "." + key;
+          if (!KEYS.contains(key)) {
+            mistakes.add(
+                ConfigMistake.unknownKey(
+                    path, ClosestName.of(key, KEYS), place(file, given.line())));
+          } else if (given instanceof ConfigValue.Text(String text, _)) {
+            texts.put(key, text);
+          } else if (!(given instanceof ConfigValue.Nothing(boolean explicit, _) && explicit)) {
+            mistakes.add(mistake(path, given, "is not a string", "", file));
+          }
+        });
     return new ClientProfile(
         texts.get("host"),
         texts.get("admin"),

@@ -35,7 +35,7 @@ public final class KuboCheck {
       List<Finding> findings = new ArrayList<>();
       findings.add(KuboVersion.judge("Kubo version", kubo.id().agentVersion()));
       findings.addAll(examine(kubo));
-      return findings;
+      return List.copyOf(findings);
     } catch (ProblemException e) {
       return List.of(
           Finding.failed(

@@ -38,7 +38,7 @@ final class PeerCheck {
         wrong > SHOWN_MAX || wrong == peers.size()
             ? Finding.warning(SUBJECT, summary, "run `pinfold peer ls` to see all peers")
             : Finding.ok(SUBJECT, summary));
-    return shown;
+    return List.copyOf(shown);
   }
 
   private static Finding judge(JsonObject peer) {

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Replication of the pin store. The member itself outlives this part, which ends with a leader
 /// term.
+///
 /// @param membership null unless a cluster member is running in this process
 public record ReplicationPart(@Nullable MemberPort membership) implements Part {
 
@@ -58,7 +59,7 @@ public record ReplicationPart(@Nullable MemberPort membership) implements Part {
             server.askLocally(
                 "/v1/cluster", SUBJECT, "pinfold cluster status", ReplicationPart::judge));
     findings.add(examineTls(config.replicated(), now));
-    return findings;
+    return List.copyOf(findings);
   }
 
   private static Finding examineTls(ReplicatedConfig config, Instant now) {
@@ -81,12 +82,11 @@ public record ReplicationPart(@Nullable MemberPort membership) implements Part {
         .asObject()
         .required("alerts")
         .asTextMap()
-        .forEach(
-            (name, alert) ->
-                findings.add(
-                    name.equals("leader")
-                        ? Finding.failed(SUBJECT, alert, MANUAL)
-                        : Finding.warning(SUBJECT, alert, MANUAL)));
+        .forEach((name, alert) ->
+            findings.add(
+                name.equals("leader")
+                    ? Finding.failed(SUBJECT, alert, MANUAL)
+                    : Finding.warning(SUBJECT, alert, MANUAL)));
     int members = answer.asObject().required("members").asElements().size();
     if (members < 3) {
       findings.add(

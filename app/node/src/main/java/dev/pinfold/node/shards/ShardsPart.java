@@ -62,6 +62,6 @@ public final class ShardsPart implements Part {
     if (shards.tls() != null && config.replicated() == null) {
       findings.add(CertificateCheck.examine(SUBJECT, "node", shards.tls(), now));
     }
-    return findings;
+    return List.copyOf(findings);
   }
 }

@@ -349,7 +349,7 @@ public final class StateGraph {
           for (int back = at; back != from; back = source(came[back])) {
             path.addFirst(came[back]);
           }
-          return path;
+          return List.copyOf(path);
         }
         if (!seen.get(to[s])) {
           seen.set(to[s]);

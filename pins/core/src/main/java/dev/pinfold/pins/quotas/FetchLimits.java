@@ -25,6 +25,7 @@ import dev.pinfold.pins.work.PinWriter;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -138,7 +139,7 @@ public final class FetchLimits {
     if (!retries.isEmpty()) {
       apply(retries);
     }
-    return undecided;
+    return Collections.unmodifiableSet(undecided);
   }
 
   /// Also returns true if a clock that was ahead by that much recorded the report.

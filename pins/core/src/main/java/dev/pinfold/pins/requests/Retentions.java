@@ -54,8 +54,8 @@ import org.jspecify.annotations.Nullable;
 /// A retention also stays while a tracked name lists its root as a complete version.
 ///
 /// The stored [Retention]s are the only durable state. A change to a successor's pin on this server
-/// triggers a check in the next housekeeping round. A slow scan of all retentions covers
-/// restarts, outages and changes made by other servers.
+/// triggers a check in the next housekeeping round. A slow scan of all retentions covers restarts,
+/// outages and changes made by other servers.
 ///
 /// Thread-safe.
 public final class Retentions {
@@ -116,8 +116,8 @@ public final class Retentions {
     pass.end();
   }
 
-  /// Retains the root of `replaced`, and the roots that were retained for it, for `successor`.
-  /// Call this after the successor is stored and before `replaced` is removed. It is idempotent.
+  /// Retains the root of `replaced`, and the roots that were retained for it, for `successor`. Call
+  /// this after the successor is stored and before `replaced` is removed. It is idempotent.
   ///
   /// @return the outcome of a write that failed, or null on success
   public @Nullable Outcome retain(PinRequest replaced, PinRequest successor) {
@@ -231,9 +231,9 @@ public final class Retentions {
   ///
   /// @param successor the request for which roots are retained
   /// @param replacement the CID that is about to replace that request, or null. The request's own
-  ///     root is then freed too, but not a retained root with this CID
+  ///   root is then freed too, but not a retained root with this CID
   /// @param isCounted selects the pins of the owner's other successors whose roots to include; null
-  ///     for none
+  ///   for none
   public long credit(
       Cid cid, RequestId successor, @Nullable Cid replacement, @Nullable Predicate<Pin> isCounted) {
     int owner = successor.payer();
@@ -334,7 +334,7 @@ public final class Retentions {
       roots.removeIf(root -> root.pin().cid().equals(replaced.cid()));
       roots.add(newest);
     }
-    return roots;
+    return List.copyOf(roots);
   }
 
   private @Nullable Root root(PinRequest request) {

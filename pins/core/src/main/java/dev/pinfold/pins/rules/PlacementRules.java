@@ -21,6 +21,7 @@ import dev.pinfold.pins.assessment.Replicas;
 import dev.pinfold.pins.assessment.Standing;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -90,7 +91,7 @@ public final class PlacementRules {
   /// The next version of a pin, with the placements that its requests ask for.
   ///
   /// @param request the spec of the request that is being added or changed, or null. Unless it has
-  ///     a storage class, too few peers for its minimum are a problem
+  ///   a storage class, too few peers for its minimum are a problem
   /// @param events receives one for each assignment that is made or withdrawn
   /// @throws dev.pinfold.base.ProblemException what the allocator throws
   static Pin place(
@@ -422,13 +423,12 @@ public final class PlacementRules {
     }
     Set<String> peers = new HashSet<>();
     pin.placements()
-        .forEach(
-            (peer, placement) -> {
-              if (condition.test(placement)) {
-                peers.add(peer);
-              }
-            });
-    return peers;
+        .forEach((peer, placement) -> {
+          if (condition.test(placement)) {
+            peers.add(peer);
+          }
+        });
+    return Collections.unmodifiableSet(peers);
   }
 
   private static boolean isPinned(Placement placement) {

@@ -206,7 +206,7 @@ public final class SpaceEstimates {
           });
     }
     starts.put(peer, load);
-    return questions;
+    return List.copyOf(questions);
   }
 
   private boolean isNeeded(Pin pin, String peer) {
@@ -217,10 +217,9 @@ public final class SpaceEstimates {
 
   private boolean hasLiveHolder(Pin pin) {
     return pin.placements().entrySet().stream()
-        .anyMatch(
-            each ->
-                each.getValue().status() == PlacementStatus.PINNED
-                    && fleet.available().test(each.getKey()));
+        .anyMatch(each ->
+            each.getValue().status() == PlacementStatus.PINNED
+                && fleet.available().test(each.getKey()));
   }
 
   /// Returns the record afterwards.

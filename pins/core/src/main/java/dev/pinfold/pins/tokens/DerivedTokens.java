@@ -47,8 +47,8 @@ public final class DerivedTokens {
   /// Creates a token for the owner of `creator`. The caller checks the permission.
   ///
   /// @param expires null to expire with the creator
-  /// @throws ProblemException `token_outlasts_creator`,
-  ///     `too_many_tokens`, `token_not_found` if the creator has been revoked
+  /// @throws ProblemException `token_outlasts_creator`, `too_many_tokens`, `token_not_found` if the
+  ///   creator has been revoked
   public Tokens.Issued issue(Token creator, String label, String right, @Nullable Instant expires) {
     String owner = Objects.requireNonNull(creator.owner());
     Instant end = expiry(creator, expires);
@@ -134,7 +134,7 @@ public final class DerivedTokens {
   /// Revokes a token and all tokens that are derived from it, directly or indirectly.
   ///
   /// @param caller the hash of a derived token that stays valid with its own descendants, so that a
-  ///     new token can revoke the one that it replaces; may be null
+  ///   new token can revoke the one that it replaces; may be null
   /// @return the revoked tokens
   public List<Token> revoke(Token token, @Nullable String caller) {
     String owner = token.owner();
@@ -158,7 +158,7 @@ public final class DerivedTokens {
       }
     }
     update(owner, creators -> done.forEach(hash -> unlink(creators, hash)));
-    return revoked;
+    return List.copyOf(revoked);
   }
 
   /// Returns `root` and its descendants, each after its creator, without the subtree of `spared`.
@@ -167,12 +167,11 @@ public final class DerivedTokens {
     List<String> family = new ArrayList<>(List.of(root));
     for (int i = 0; i < family.size(); i++) {
       String parent = family.get(i);
-      creators.forEach(
-          (hash, creator) -> {
-            if (creator.equals(parent) && !hash.equals(spared)) {
-              family.add(hash);
-            }
-          });
+      creators.forEach((hash, creator) -> {
+        if (creator.equals(parent) && !hash.equals(spared)) {
+          family.add(hash);
+        }
+      });
     }
     return family;
   }

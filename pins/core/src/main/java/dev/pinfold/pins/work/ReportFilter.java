@@ -5,6 +5,7 @@ import dev.pinfold.model.PinMode;
 import dev.pinfold.pins.Command;
 import dev.pinfold.pins.PinBatches;
 import dev.pinfold.pins.PinStore;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -56,6 +57,6 @@ public record ReportFilter(PinStore store, Predicate<String> hasLeftovers) {
         selected.add(suspects.get(i));
       }
     }
-    return selected;
+    return Collections.unmodifiableSet(selected);
   }
 }

@@ -66,7 +66,7 @@ public final class ClusterChecks {
     found.add(allowed);
     if (allowed.verdict() == Verdict.FAULT) {
       // The others could not read what they look at.
-      return found;
+      return List.copyOf(found);
     }
     Situation situation = Situation.read(session, config.keyspace());
     KeyspaceState keyspace = situation.keyspace();
@@ -99,7 +99,7 @@ public final class ClusterChecks {
     if (situation.engine().hasTabletsWithoutConditions()) {
       found.add(tablets(situation.engine()));
     }
-    return found;
+    return List.copyOf(found);
   }
 
   /// Runs all checks, and those of [Upkeep] if there is no fault.

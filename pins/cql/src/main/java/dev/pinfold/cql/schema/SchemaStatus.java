@@ -49,7 +49,7 @@ public record SchemaStatus(
   /// The size of a table.
   ///
   /// @param partitions as ScyllaDB estimates them; null on Cassandra, whose estimates are far off
-  ///     for few or large ones
+  ///   for few or large ones
   /// @param bytes on Cassandra, on the disks of all nodes; on ScyllaDB, estimated for one replica
   public record TableSize(String table, @Nullable Long partitions, long bytes) {
     TableSize plus(TableSize other) {
@@ -100,7 +100,7 @@ public record SchemaStatus(
       // The checks report the missing permission.
       return List.of();
     }
-    return new ArrayList<>(sizes.values());
+    return List.copyOf(sizes.values());
   }
 
   private static List<TableSize> sizes(

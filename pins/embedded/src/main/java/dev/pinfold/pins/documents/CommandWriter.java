@@ -76,7 +76,7 @@ final class CommandWriter {
 
   /// The answer to a repeated operation.
   ///
-  /// @param document of the collection `operations`
+  /// @param document the stored outcome of the operation
   Outcome repeat(ValueReader document, Operation operation) {
     OperationDocument.Stored first = OperationDocument.decode(document, aliases);
     if (!Arrays.equals(first.hash(), operation.hash())) {

@@ -186,7 +186,7 @@ public final class DocumentPinStore implements MovablePinStore {
           outcomes.addAll(transact(List.of(submissions.get(outcomes.size()))));
           bytes += CommandWriter.heapBytes(outcomes.getLast());
         }
-        return outcomes;
+        return List.copyOf(outcomes);
       }
       // A failed write may or may not have reached the disk.
       Outcome outcome =
@@ -302,9 +302,8 @@ public final class DocumentPinStore implements MovablePinStore {
               Collectors.groupingBy(
                   OperationDocument::collection,
                   Collectors.mapping(OperationDocument::key, Collectors.toList())))
-          .forEach(
-              (collection, keys) ->
-                  documents.put(collection, view.read(collection, keys).iterator()));
+          .forEach((collection, keys) ->
+              documents.put(collection, view.read(collection, keys).iterator()));
       for (Operation operation : operations) {
         ValueReader first =
             Objects.requireNonNull(documents.get(OperationDocument.collection(operation))).next();
@@ -548,9 +547,9 @@ public final class DocumentPinStore implements MovablePinStore {
     return figures;
   }
 
-  /// Starts or resumes the background conversion of an upgraded store. Until it has finished,
-  /// reads of counts and queues consult both formats. Call [#stopBackgroundWork] or [#close]
-  /// before you close the database.
+  /// Starts or resumes the background conversion of an upgraded store. Until it has finished, reads
+  /// of counts and queues consult both formats. Call [#stopBackgroundWork] or [#close] before you
+  /// close the database.
   public void startConversion() {
     if (writable) {
       conversion.start();

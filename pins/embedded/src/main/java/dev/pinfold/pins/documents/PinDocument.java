@@ -142,7 +142,7 @@ final class PinDocument {
     return requests;
   }
 
-  /// Returns whether an element of `requests` is a rejected request. It rarely has to parse it.
+  /// Returns whether an encoded request is rejected. It rarely has to parse it.
   static boolean isRejected(String request) {
     return request.endsWith(" 0") && ref(request).isRejected();
   }

@@ -52,7 +52,7 @@ public final class Invariants {
   /// Checks a pin.
   public static void check(Pin pin) {
     // Messages are made when they are needed: simulations check millions of pins.
-    Supplier<String> what = pin::toString;
+    Supplier<@Nullable String> what = pin::toString;
     List<RequestRef> refs = pin.requests();
     List<RequestRef> sorted = new ArrayList<>(refs);
     sorted.sort(Comparator.comparing(RequestRef::id));
@@ -66,13 +66,12 @@ public final class Invariants {
 
     Set<String> held = new TreeSet<>();
     pin.placements()
-        .forEach(
-            (peer, placement) -> {
-              if (placement.status().intent() == PinIntent.HELD) {
-                held.add(peer);
-              }
-              check(pin, placement);
-            });
+        .forEach((peer, placement) -> {
+          if (placement.status().intent() == PinIntent.HELD) {
+            held.add(peer);
+          }
+          check(pin, placement);
+        });
     if (pin.isSharded()) {
       assertEquals(Set.of(), held, () -> "no peer stores the root of sharded content: " + pin);
       assertEquals(PinStatus.PINNED, pin.status(), what);
@@ -109,7 +108,7 @@ public final class Invariants {
   }
 
   private static void check(Pin pin, Placement placement) {
-    Supplier<String> what = () -> placement + " of " + pin;
+    Supplier<@Nullable String> what = () -> placement + " of " + pin;
     assertTrue(placement.epoch() <= pin.version(), () -> "epochs are versions: " + what.get());
     assertTrue(placement.epoch() > 0, what);
     assertTrue(!placement.observed().isBefore(placement.assigned()), what);
@@ -173,12 +172,11 @@ public final class Invariants {
     requests.forEach(
         (owner, counts) -> assertEquals(counts, store.requestCounts(owner), "those of " + owner));
     ids.forEach((owner, own) -> assertEquals(own, listed(store, owner), "the list of " + owner));
-    placed.forEach(
-        (peer, cids) ->
-            assertEquals(
-                cids,
-                Set.copyOf(placed(store, peer, PinDigests.allBuckets(), 1_000)),
-                "the pins placed on " + peer));
+    placed.forEach((peer, cids) ->
+        assertEquals(
+            cids,
+            Set.copyOf(placed(store, peer, PinDigests.allBuckets(), 1_000)),
+            "the pins placed on " + peer));
     for (String peer : placements.keySet()) {
       assertEquals(
           held.getOrDefault(peer, Set.of()), queued(store, peer, PinIntent.HELD), "for " + peer);

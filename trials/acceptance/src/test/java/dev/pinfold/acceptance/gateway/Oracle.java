@@ -33,8 +33,7 @@ import java.util.stream.Stream;
 import org.apache.commons.codec.digest.DigestUtils;
 import org.jspecify.annotations.Nullable;
 
-/// Changes a fleet in rounds, sends drawn requests, and compares each response with
-/// [GatewayModel].
+/// Changes a fleet in rounds, sends drawn requests, and compares each response with [GatewayModel].
 ///
 /// A response that fits only an earlier state counts as stale. Its request is repeated until the
 /// response fits the current state, or the earlier state is too old to excuse it.
@@ -461,9 +460,8 @@ final class Oracle {
         && exchange.request().method().equals("GET")
         && roots(exchange.request(), true).stream()
             .filter(root -> root.version() != facts.version())
-            .map(
-                root ->
-                    new Facts(root.version(), true, facts.restricted(), facts.linkKey(), List.of()))
+            .map(root ->
+                new Facts(root.version(), true, facts.restricted(), facts.linkKey(), List.of()))
             .allMatch(other -> match(exchange, other, response, new ArrayList<>()) == null);
   }
 
@@ -549,7 +547,7 @@ final class Oracle {
         }
       }
     }
-    return roots;
+    return List.copyOf(roots);
   }
 
   private boolean isLost(Version version) {

@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
 
 /// The events of each CID, in the table `pin_events`.
 ///
-/// A row's timestamp is its change number, so writes are idempotent. The events of one change
-/// share a row ([PackedEvents]).
+/// A row's timestamp is its change number, so writes are idempotent. The events of one change share
+/// a row ([PackedEvents]).
 public final class Events {
 
   /// Maximum number of events returned for a CID, and kept of one change: the values of a byte.
@@ -90,7 +90,7 @@ public final class Events {
       }
       writes.add(builder.build());
     }
-    return writes;
+    return List.copyOf(writes);
   }
 
   private BoundStatementBuilder row(Cid cid, long number, int place, Instant at, byte kind) {
@@ -230,6 +230,6 @@ public final class Events {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-    return events;
+    return List.copyOf(events);
   }
 }
