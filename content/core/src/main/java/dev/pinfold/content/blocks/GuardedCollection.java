@@ -292,7 +292,12 @@ public final class GuardedCollection implements AutoCloseable {
   /// Pins the remaining guards, and removes those of earlier collections. This can take long.
   public void prepare() {
     if (purge != null && obstacle != null) {
-      purge.forEachAllowed(new Keeper()::intact);
+      Keeper keeper = new Keeper();
+      purge.forEachAllowed(block -> {
+        if (isPinnable(block)) {
+          keeper.intact(block);
+        }
+      });
     }
     pinGuards();
     List<String> leftovers = new ArrayList<>();
@@ -308,6 +313,14 @@ public final class GuardedCollection implements AutoCloseable {
     replaced.forEach(daemon::pinRm);
   }
 
+  /// With `HashOnRead`, a corrupt block fails the pin of its guard.
+  private boolean isPinnable(Cid block) {
+    BlockChecker.Damage damage = BlockChecker.check(daemon.blocks(), block);
+    return damage == null
+        || damage.kind() != BlockChecker.Damage.Kind.UNREADABLE
+        || !damage.isCorrupt();
+  }
+
   /// Removes the unpinned blocks, unless the daemon has lost pins since the check. Call [#prepare]
   /// first.
   public void collect(Consumer<String> removed) {
@@ -319,8 +332,9 @@ public final class GuardedCollection implements AutoCloseable {
     try {
       daemon.repoGc(removed);
     } catch (ProblemException e) {
-      // Kubo names only the block.
-      Set<String> pins = DaemonProblem.lacksBlock(e) ? daemon.brokenPins() : Set.of();
+      // Kubo names at most the block.
+      Set<String> pins =
+          DaemonProblem.is(e, ErrorCodes.DAEMON_FAILED) ? daemon.brokenPins() : Set.of();
       throw pins.isEmpty() ? e : failure(lacksLinks(pins.iterator().next()));
     }
   }

@@ -14,6 +14,7 @@ import dev.pinfold.pins.PinBatches;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.Submission;
+import dev.pinfold.pins.allocation.Allocators;
 import dev.pinfold.pins.background.StoreFailures;
 import dev.pinfold.pins.hosts.PeerSpace;
 import dev.pinfold.pins.records.RecordKind;
@@ -244,7 +245,10 @@ public final class SpaceEstimates {
         }
       } else if (space.fits(absent) && !placed) {
         space.estimated(cid, absent, clock.instant());
-        fitting.add(new Command.Assign(cid, writer.allocator(), null, null));
+        // Another peer with more space may be the target of a failed move, which is backing off.
+        fitting.add(
+            new Command.Assign(
+                cid, Allocators.preferring(writer.allocator(), List.of(peer)), null, null));
       } else if (space.fits(absent)) {
         // If this attempt fails too, the next one waits for its backoff.
         answers.put(new Key(peer, cid), answer);

@@ -4,6 +4,7 @@ import dev.pinfold.fleet.kubo.Block;
 import dev.pinfold.fleet.kubo.Repository;
 import dev.pinfold.fleet.scenario.Violation;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Set;
 
 /// The pins that an operator has made on a daemon, with the invariant `manual`.
@@ -43,10 +44,25 @@ final class ManualPins {
 
   /// Kubo has one pin per CID, so a replica takes the place of a manual pin.
   void storeChanged() {
-    kept.removeIf(
-        pin ->
-            !world.hosts.containsKey(pin.peer())
-                || isAssigned(world.hosts.get(pin.peer()), pin.root()));
+    kept.removeIf(pin ->
+        !world.hosts.containsKey(pin.peer())
+            || isAssigned(world.hosts.get(pin.peer()), pin.root()));
+  }
+
+  /// Removes the manual pins with a damaged inner block that a purge has named, as their operator
+  /// would. Kubo deletes no block while it has one. Returns whether there were any.
+  boolean removeNamed(String results) {
+    boolean removed = false;
+    for (Replica pin : List.copyOf(kept)) {
+      Repository disk = world.hosts.get(pin.peer()).daemon.disk;
+      if (results.contains(pin.root().cid().toString())
+          && pin.root().dag().stream()
+              .anyMatch(block -> block.dag().size() > 1 && !disk.isIntact(block))) {
+        disk.pins.remove(pin.root());
+        removed |= kept.remove(pin);
+      }
+    }
+    return removed;
   }
 
   void lost(Host host) {

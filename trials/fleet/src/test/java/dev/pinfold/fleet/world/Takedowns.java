@@ -91,21 +91,14 @@ final class Takedowns implements Denylist, ContentFilter {
     if (denied.isEmpty()) {
       return;
     }
-    List<JsonNode> results =
-        world
-            .servers
-            .request("POST", "/v1/denylist/collections", "")
-            .lines()
-            .filter(line -> !line.isBlank())
-            .<JsonNode>map(AgentProcess::parse)
-            .toList();
+    List<JsonNode> first = collect();
+    List<JsonNode> results = world.manualPins.removeNamed(first.toString()) ? collect() : first;
     for (Host host : world.hosts.values()) {
       Repository disk = host.daemon.disk;
       boolean failed =
           results.stream()
-              .anyMatch(
-                  result ->
-                      result.path("peer").asText().equals(host.name) && result.hasNonNull("error"));
+              .anyMatch(result ->
+                  result.path("peer").asText().equals(host.name) && result.hasNonNull("error"));
       for (Block root : denied.stream().map(Contents::of).toList()) {
         boolean isPart =
             Contents.ROOTS.stream()
@@ -117,6 +110,16 @@ final class Takedowns implements Denylist, ContentFilter {
         }
       }
     }
+  }
+
+  private List<JsonNode> collect() {
+    return world
+        .servers
+        .request("POST", "/v1/denylist/collections", "")
+        .lines()
+        .filter(line -> !line.isBlank())
+        .<JsonNode>map(AgentProcess::parse)
+        .toList();
   }
 
   void checkFinished() {
