@@ -404,6 +404,27 @@ class ImportExportTest {
   }
 
   @Test
+  void import_ofUnkeyedRequests_addsOnlyWhatTheyDoNotKeep() {
+    server.owners.ensure("alice");
+    StringBuilder list = new StringBuilder("cid\n");
+    for (String change : List.of("{}", "{\"expire_in\":\"1h\"}")) {
+      String cid = TestServer.cid(change);
+      Answer added =
+          server.post(
+              "/v1/requests",
+              "{\"owner\":\"alice\",\"cid\":\"%s\",\"change\":%s}".formatted(cid, change));
+      assertEquals(2, added.status() / 100, added.body());
+      list.append(cid).append('\n');
+    }
+    for (String dry : List.of("&dry-run=true", "")) {
+      Answer answer = server.post(IMPORT + dry, list.toString());
+      checkEnd(answer, 3, 1, 0);
+      assertEquals(1, last(answer).path("unchanged").asInt());
+    }
+    assertEquals(3, server.get("/v1/pins?owner=alice").json().findValues("cid").size());
+  }
+
+  @Test
   void takesListsThatKnowNoMoreThanCids() {
     String known = TestServer.cid("known");
     String other = TestServer.cid("other");

@@ -7,6 +7,7 @@ import dev.pinfold.http.auth.Principal;
 import dev.pinfold.http.auth.Right;
 import dev.pinfold.pins.service.Quota;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;
@@ -52,6 +53,16 @@ class ScopeTest {
     return post(
         "/v1/requests",
         "{'owner':'%1$s','cid':'%2$s','change':{'name':'%1$s'}}".formatted(owner, cid));
+  }
+
+  @Test
+  void events_ofAnOlderPin_startWithTheOwnRequest() {
+    server.pass(Duration.ofSeconds(1));
+    add("alice", HIS);
+
+    assertEquals(
+        List.of("requested"),
+        server.get("/v1/pins/" + HIS + "/events").json().findValuesAsText("kind"));
   }
 
   @Test

@@ -8,6 +8,7 @@ import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinMode;
 import dev.pinfold.model.PinRequest;
 import dev.pinfold.model.PinSpec;
+import dev.pinfold.model.PinStatus;
 import dev.pinfold.model.PinType;
 import dev.pinfold.model.PlacementNotes;
 import dev.pinfold.model.RequestId;
@@ -87,11 +88,11 @@ final class RequestRules {
     wanted = PlacementNotes.carry(found, wanted, id, spec);
     PinEvent.Kind kind = before == null ? PinEvent.Kind.REQUESTED : PinEvent.Kind.CHANGED;
     events.add(PinEvent.by(id.owner(), kind, now));
-    // A new request is a reason to retry only if it names a source that was not tried yet, or if
-    // the pin failed for lack of quota.
+    // A new request gets its own attempts, unless the content is already pinned.
     boolean newOrigins = !found.spec().origins().containsAll(spec.origins());
-    boolean newQuota = !id.isRetention() && OverQuota.hasStopped(found);
-    Retry retry = before == null && !newOrigins && !newQuota ? Retry.NONE : Retry.FAILED;
+    boolean ownAttempts =
+        !id.isRetention() && (found.status() != PinStatus.PINNED || OverQuota.hasStopped(found));
+    Retry retry = before == null && !newOrigins && !ownAttempts ? Retry.NONE : Retry.FAILED;
     if (pin != null && pin.mode() == PinMode.DIRECT && wanted.mode() == PinMode.RECURSIVE) {
       // Peers have only the first block, and have measured only that.
       wanted = Charges.isSingleBlock(pin) ? wanted : wanted.withSize(0);

@@ -128,6 +128,19 @@ abstract class PlacementsContract extends ContractSection {
     assertEquals(PinStatus.PINNING, pin(CID).status());
   }
 
+  @Test
+  void want_afterAnotherOwnersFailure_getsItsOwnAttempts() {
+    done(keyed(ALICE, CID, Samples.some(1, 1), ON_A));
+    giveUp("a");
+
+    PinRequest request = made(keyed(BOB, CID, Samples.some(1, 1), ON_A));
+
+    assertEquals(PinStatus.QUEUED, request.status());
+    assertEquals(0, placement(CID, "a").attempts());
+    done(told(CID, "a", Observation.PINNED));
+    assertEquals(PinStatus.PINNED, request(request.id()).status());
+  }
+
   private void giveUp(String peer) {
     for (int i = 0; i < RETRIES.attemptsMax(); i++) {
       done(told(CID, peer, Observation.FAILED));
@@ -309,8 +322,6 @@ abstract class PlacementsContract extends ContractSection {
   void askingAgainForAFailedPinTriesItAgain() {
     done(keyed(ALICE, CID, ONE, ON_A));
     done(told(CID, "a", Observation.FAILED));
-    done(another(BOB, CID, ONE, ON_A));
-    assertEquals(PlacementStatus.FAILED, placement(CID, "a").status(), "others do not");
     done(keyed(ALICE, CID, ONE, ON_A));
     assertEquals(PlacementStatus.QUEUED, placement(CID, "a").status());
   }

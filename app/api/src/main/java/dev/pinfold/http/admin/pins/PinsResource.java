@@ -86,12 +86,11 @@ public final class PinsResource {
     Map<Cid, PinDetails> details =
         PinDetails.read(
             store, page.requests(), parameters.flag("errors"), parameters.flag("sizes"));
-    exchange.json(
-        json -> {
-          json.beginObject().beginArray("pins");
-          pins.requests(page.requests(), details, json);
-          json.endArray().text("next", page.next()).endObject();
-        });
+    exchange.json(json -> {
+      json.beginObject().beginArray("pins");
+      pins.requests(page.requests(), details, json);
+      json.endArray().text("next", page.next()).endObject();
+    });
   }
 
   private RequestPage page(Scope scope, Parameters parameters, int limit) {
@@ -128,15 +127,13 @@ public final class PinsResource {
         one ->
             statuses.contains(one.getValue().status())
                 && (peer == null || peer.equals(one.getKey()));
-    exchange.json(
-        json -> {
-          json.beginObject().beginArray("pins");
-          for (Pin pin : page.pins()) {
-            pins.unsettled(
-                pin, pin.placements().entrySet().stream().filter(matches).toList(), json);
-          }
-          json.endArray().text("next", page.next()).endObject();
-        });
+    exchange.json(json -> {
+      json.beginObject().beginArray("pins");
+      for (Pin pin : page.pins()) {
+        pins.unsettled(pin, pin.placements().entrySet().stream().filter(matches).toList(), json);
+      }
+      json.endArray().text("next", page.next()).endObject();
+    });
   }
 
   private static Set<PlacementStatus> unsettled(Parameters parameters) {
@@ -171,18 +168,17 @@ public final class PinsResource {
     Pin visible = pins.withinClasses(stored, scope);
     Pin pin = scope.view(cid, visible);
     PinHealth judged = health.of(Objects.requireNonNull(visible));
-    exchange.json(
-        json ->
-            pins.pin(
-                pin,
-                judged,
-                // Read one by one while they are written.
-                pin.requests().stream()
-                    .limit(REQUESTS_TOLD)
-                    .map(ref -> store.request(ref.id()))
-                    .filter(Objects::nonNull),
-                scrubs,
-                json));
+    exchange.json(json ->
+        pins.pin(
+            pin,
+            judged,
+            // Read one by one while they are written.
+            pin.requests().stream()
+                .limit(REQUESTS_TOLD)
+                .map(ref -> store.request(ref.id()))
+                .filter(Objects::nonNull),
+            scrubs,
+            json));
   }
 
   /// The counts are not part of [#get], whose response may be cached until the pin changes.
@@ -194,13 +190,12 @@ public final class PinsResource {
     Owner only = scope.only();
     AccessCounts.Count count =
         only == null ? accessCounts.of(pin.cid()) : accessCounts.of(pin.cid(), only.number());
-    exchange.json(
-        json ->
-            json.beginObject()
-                .text("cid", cid.toString())
-                .number("access_count", count.reads())
-                .text("last_access", PinJson.timeOrNull(count.last()))
-                .endObject());
+    exchange.json(json ->
+        json.beginObject()
+            .text("cid", cid.toString())
+            .number("access_count", count.reads())
+            .text("last_access", PinJson.timeOrNull(count.last()))
+            .endObject());
   }
 
   public void events(Exchange exchange) {
@@ -216,18 +211,17 @@ public final class PinsResource {
       history =
           PinImport.withCreations(registry, history, pin == null ? List.of() : pin.requests());
     }
-    List<PinEvent> events = new ArrayList<>(scope.view(history, () -> stored));
+    List<PinEvent> events = new ArrayList<>(scope.view(history, stored));
     if (visible != null && !visible.equals(stored)) {
       events.removeIf(
           event -> !event.peer().isEmpty() && !visible.placements().containsKey(event.peer()));
     }
     exchange.json(
-        Json.document(
-            json -> {
-              json.beginObject().beginArray("events");
-              events.stream().limit(limit).forEach(event -> pins.event(event, scope, json));
-              json.endArray().endObject();
-            }));
+        Json.document(json -> {
+          json.beginObject().beginArray("events");
+          events.stream().limit(limit).forEach(event -> pins.event(event, scope, json));
+          json.endArray().endObject();
+        }));
   }
 
   public void recover(Exchange exchange) {

@@ -10,6 +10,7 @@ import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinSpec;
 import dev.pinfold.model.PinStatus;
 import dev.pinfold.model.RequestRef;
+import dev.pinfold.pins.EventDetails;
 import dev.pinfold.pins.PinEvent;
 import dev.pinfold.pins.service.Owner;
 import dev.pinfold.pins.service.Owners;
@@ -17,10 +18,10 @@ import dev.pinfold.pins.service.RequestSearch;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The data that a caller may access: all owners' for an operator, and only its own for an owner.
+///
 /// @param only the calling owner; null for an operator
 public record Scope(Owners owners, @Nullable Owner only) {
 
@@ -64,6 +65,7 @@ public record Scope(Owners owners, @Nullable Owner only) {
   }
 
   /// Returns a pin with only the caller's requests.
+  ///
   /// @throws FailureException 404 if the caller has no request on it
   public Pin view(Cid cid, @Nullable Pin pin) {
     if (pin != null && only == null) {
@@ -82,13 +84,29 @@ public record Scope(Owners owners, @Nullable Owner only) {
         : own;
   }
 
-  /// Returns the caller's events of a pin, and peer events only while the caller has a request on
-  /// it.
-  public List<PinEvent> view(List<PinEvent> events, Supplier<@Nullable Pin> pin) {
-    boolean withPeers = only == null || !requests(pin.get()).isEmpty();
+  /// Returns the caller's events of a pin, and the peers' events since its oldest current request.
+  public List<PinEvent> view(List<PinEvent> events, @Nullable Pin pin) {
+    Instant since = only == null ? Instant.MIN : firstRequested(events, pin);
     return events.stream()
-        .filter(event -> event.owner() == 0 ? withPeers : has(event.owner()))
+        .filter(event -> event.owner() == 0 ? !event.at().isBefore(since) : has(event.owner()))
         .toList();
+  }
+
+  /// The time in an ID can be slightly later than the events of the request's creation.
+  private Instant firstRequested(List<PinEvent> events, @Nullable Pin pin) {
+    List<RequestRef> own = requests(pin);
+    if (own.isEmpty()) {
+      return Instant.MAX;
+    }
+    Instant created = Instant.ofEpochMilli(own.getFirst().id().millis());
+    return events.stream()
+        .filter(event ->
+            event.kind() == PinEvent.Kind.REQUESTED
+                && own.getFirst().id().equals(EventDetails.of(event).request()))
+        .map(PinEvent::at)
+        .filter(created::isAfter)
+        .findFirst()
+        .orElse(created);
   }
 
   private List<RequestRef> requests(@Nullable Pin pin) {

@@ -11,6 +11,8 @@ import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinMode;
 import dev.pinfold.model.PinRequest;
+import dev.pinfold.model.PinSpec;
+import dev.pinfold.model.PinType;
 import dev.pinfold.model.RequestRef;
 import dev.pinfold.pins.Outcome;
 import dev.pinfold.pins.PinBatches;
@@ -29,12 +31,13 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Applies the entries of an import to the store, one batch at a time.
-/// Thread-safe.
+/// Applies the entries of an import to the store, one batch at a time. Thread-safe.
 final class ImportStep {
 
   private static final int ATTEMPTS_MAX = 8;
@@ -45,12 +48,16 @@ final class ImportStep {
   private final PinStore store;
   private final Supplier<@Nullable Owner> owner;
   private final boolean dryRun;
+
+  /// An import for an owner without requests need not look for them.
+  private final boolean hadRequests;
+
   private final AdmissionPreview preview;
   private final Registry registry;
   private volatile @Nullable PinImport running;
 
   /// @param owner supplies the current state of the owner; null in a dry run if it does not exist
-  ///     yet
+  ///   yet
   /// @param dryRun whether to leave the store unchanged
   ImportStep(
       PinService service,
@@ -64,6 +71,7 @@ final class ImportStep {
     this.owner = owner;
     this.dryRun = dryRun;
     this.preview = service.preview();
+    this.hadRequests = requests() > 0;
   }
 
   /// The effect of one entry.
@@ -117,6 +125,7 @@ final class ImportStep {
   }
 
   /// Applies pin and change entries.
+  ///
   /// @return one result per entry, in order
   List<Result> apply(List<Listed> entries) throws InterruptedException {
     PinImport current = running;
@@ -131,9 +140,17 @@ final class ImportStep {
     List<Integer> wanted = new ArrayList<>();
     List<Integer> released = new ArrayList<>();
     Owner whose = owner.get();
-    List<@Nullable PinRequest> present = present(whose, entries);
+    boolean readsRequests = dryRun || entries.stream().anyMatch(Change.class::isInstance);
+    List<@Nullable Pin> pins =
+        whose != null && (readsRequests || hadRequests)
+            ? PinBatches.abridged(store, entries.stream().map(ImportStep::cid).toList())
+            : Collections.nCopies(entries.size(), null);
+    List<@Nullable PinRequest> present = present(readsRequests ? whose : null, pins);
     for (int i = 0; i < results.length; i++) {
+      Pin pin = pins.get(i);
       switch (entries.get(i)) {
+        case Wish wish when isRequestedOtherwise(whose, pin, wish.pin().spec()) ->
+            results[i] = Result.of(Effect.UNCHANGED);
         case Wish wish ->
             (wish.form().knowsPeers() || !wish.pin().allocations().isEmpty() ? restored : wanted)
                 .add(i);
@@ -202,6 +219,7 @@ final class ImportStep {
   }
 
   /// Returns the result that a pin or change entry would have.
+  ///
   /// @param replaces whether the entry replaces an existing request
   private Result predict(@Nullable Owner whose, Listed entry, boolean exists, boolean replaces) {
     AdmissionPreview.Verdict verdict = preview.want(whose, cid(entry), exists);
@@ -289,19 +307,32 @@ final class ImportStep {
 
   // ---- changes
 
-  /// Returns the owner's existing request for each entry, or null where it has no request. All are
-  /// null if the lookup is not needed.
-  private List<@Nullable PinRequest> present(@Nullable Owner whose, List<Listed> entries) {
-    boolean isAsked = dryRun || entries.stream().anyMatch(Change.class::isInstance);
-    if (whose == null || !isAsked) {
-      return Collections.nCopies(entries.size(), null);
-    }
-    List<@Nullable PinRequest> present = new ArrayList<>(entries.size());
-    for (Pin pin : PinBatches.abridged(store, entries.stream().map(ImportStep::cid).toList())) {
-      RequestRef ref = pin == null ? null : OwnedPinsResource.keyed(pin, whose);
+  /// Returns the owner's keyed request on each pin, or null where it has none.
+  private List<@Nullable PinRequest> present(@Nullable Owner whose, List<@Nullable Pin> pins) {
+    List<@Nullable PinRequest> present = new ArrayList<>(pins.size());
+    for (Pin pin : pins) {
+      RequestRef ref = pin == null || whose == null ? null : OwnedPinsResource.keyed(pin, whose);
       present.add(ref == null ? null : store.request(ref.id()));
     }
     return present;
+  }
+
+  /// Returns whether a request that is not keyed, such as one of the Pinning Service API, already
+  /// keeps all of an entry's content for at least as long.
+  private boolean isRequestedOtherwise(@Nullable Owner whose, @Nullable Pin pin, PinSpec entry) {
+    if (whose == null
+        || pin == null
+        || entry.type() != PinType.DATA
+        || OwnedPinsResource.keyed(pin, whose) != null) {
+      return false;
+    }
+    Instant end = entry.expireAt();
+    return pin.requests().stream()
+        .filter(ref -> ref.owner() == whose.number() && ref.isActive())
+        .filter(ref -> ref.mode() == PinMode.RECURSIVE || entry.mode() == PinMode.DIRECT)
+        .flatMap(ref -> Stream.ofNullable(store.request(ref.id())))
+        .map(request -> Objects.requireNonNullElse(request.spec().expireAt(), Instant.MAX))
+        .anyMatch(until -> !until.isBefore(Objects.requireNonNullElse(end, Instant.MAX)));
   }
 
   /// The pin, unless it has expired.
