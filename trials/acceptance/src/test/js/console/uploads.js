@@ -187,6 +187,17 @@ await check('cancelling frees the disk space', async () => {
   cut()
 })
 
+await check('an upload that this browser has forgotten can be discarded', async () => {
+  await stall(page, send('Choose files', 'draft.bin'))
+  await page.evaluate(() => Object.keys(localStorage).filter(key => key.endsWith('uploads')).forEach(key => localStorage.removeItem(key)))
+  await reload()
+  cut()
+  await tab.sees('draft.bin', tab.card('Unfinished uploads'))
+  await tab.press('Discard')
+  await tab.misses('Unfinished uploads')
+  equal(spooled(), 0)
+})
+
 await check('a file that changes during its upload is reported, and the upload can be discarded', async () => {
   await stall(page, send('Choose files', 'draft.bin'))
   appendFileSync(`${directory}/draft.bin`, 'more')

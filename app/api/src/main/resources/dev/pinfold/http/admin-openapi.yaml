@@ -4146,6 +4146,10 @@ paths:
 
         With `Tus-Resumable` and `Upload-Length`, the request creates a resumable upload (tus 1.0) and reserves its quota.
       parameters:
+        - name: Pinfold-Resume-Key
+          in: header
+          description: A secret. An equal creation with the same key returns the URL of the unfinished upload.
+          schema: {type: string, minLength: 32, maxLength: 128}
         - name: owner
           in: query
           description: The owner of the pins. The default is the token's owner, or `cluster.owner` for an operator.
@@ -4307,6 +4311,57 @@ paths:
       responses:
         "204":
           description: The upload was terminated.
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/unfinished-uploads:
+    get:
+      operationId: listUnfinishedUploads
+      tags: [pins]
+      summary: List the uploads that reserve an owner's quota
+      description: The list has the resumable uploads, and the forms that this server is receiving, the oldest first.
+      parameters:
+        - name: owner
+          in: query
+          description: The default is the token's owner, or `cluster.owner` for an operator.
+          schema: {type: string}
+      responses:
+        "200":
+          description: The uploads. Each also reserves one pin.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [uploads]
+                properties:
+                  uploads:
+                    type: array
+                    items:
+                      type: object
+                      required: [id, name, reserved_bytes, created_at, expires_at]
+                      properties:
+                        id: {type: string}
+                        name: {type: string, description: The name of the pins or of the only file; may be empty.}
+                        reserved_bytes: {type: integer}
+                        created_at: {type: string, format: date-time}
+                        expires_at:
+                          type: [string, "null"]
+                          format: date-time
+                          description: Null for a form, which ends with its connection.
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/unfinished-uploads/{id}:
+    delete:
+      operationId: cancelUpload
+      tags: [pins]
+      summary: Cancel an unfinished upload, and free its quota
+      parameters:
+        - name: id
+          in: path
+          required: true
+          schema: {type: string}
+      responses:
+        "204":
+          description: The upload was cancelled.
         default:
           $ref: "#/components/responses/Problem"
   /v1/upload-urls:

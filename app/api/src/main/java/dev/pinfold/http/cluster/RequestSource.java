@@ -41,11 +41,6 @@ public class RequestSource implements UploadSource {
     return length;
   }
 
-  @Override
-  public boolean isStored() {
-    return false;
-  }
-
   protected InputStream body() {
     return exchange.body();
   }

@@ -13,6 +13,7 @@ import dev.pinfold.model.PinSpec;
 import dev.pinfold.model.PlacementNotes;
 import dev.pinfold.pins.Outcome;
 import dev.pinfold.pins.PinBatches;
+import dev.pinfold.pins.quotas.Reservations;
 import dev.pinfold.pins.service.Owner;
 import dev.pinfold.pins.service.PinService;
 import dev.pinfold.pins.service.Wish;
@@ -31,13 +32,20 @@ import org.jspecify.annotations.Nullable;
 /// routes pass through this class. Not thread-safe.
 public final class UploadAdmission implements AutoCloseable {
 
+  /// A long upload reads its owner's usage again after this many bytes.
+  private static final long REFRESH_BYTES = 16 << 20;
+
   private final Uploads uploads;
   private final Supplier<Owner> owner;
   private final BooleanSupplier wanted;
-  private final UploadQuotas.Reservation reservation;
+  private final Owner admitted;
+  private final Reservations.Hold reservation;
+  private final boolean ownsReservation;
   private final Uploads.Upload upload;
   private final UploadSpace space;
   private final Map<Cid, Long> sizes = new HashMap<>();
+  private long balance;
+  private long refreshAt;
 
   /// Admits an upload. The caller must close the result.
   ///
@@ -45,17 +53,22 @@ public final class UploadAdmission implements AutoCloseable {
   /// @param wanted false cancels the calls to the daemon
   /// @throws ProblemException `quota_exceeded`, or another reason why the owner may not pin
   public UploadAdmission(Uploads uploads, Supplier<Owner> owner, BooleanSupplier wanted) {
-    this(uploads, owner, wanted, 0);
+    this(uploads, owner, wanted, null);
   }
 
-  /// @param prepaid the bytes that a resumable upload has reserved
-  UploadAdmission(Uploads uploads, Supplier<Owner> owner, BooleanSupplier wanted, long prepaid) {
-    Owner current = owner.get();
-    uploads.service().checkMayAdd(current);
+  /// @param reserved the reservation of a resumable upload, which stays open; null for a form
+  UploadAdmission(
+      Uploads uploads,
+      Supplier<Owner> owner,
+      BooleanSupplier wanted,
+      Reservations.@Nullable Hold reserved) {
+    this.admitted = owner.get();
+    admitted.checkMayWrite();
     this.uploads = uploads;
     this.owner = owner;
     this.wanted = wanted;
-    this.reservation = uploads.quotas().admit(current, prepaid);
+    this.reservation = reserved == null ? uploads.service().reserveForm(admitted) : reserved;
+    this.ownsReservation = reserved == null;
     this.upload = uploads.begin();
     this.space = upload.space();
   }
@@ -78,7 +91,25 @@ public final class UploadAdmission implements AutoCloseable {
 
   /// Reserves quota for the content that is known so far.
   void reserve(long totalBytes) {
-    reservation.growTo(totalBytes);
+    checkNotCancelled();
+    if (totalBytes <= reservation.bytes()) {
+      return;
+    }
+    if (totalBytes >= refreshAt) {
+      balance = uploads.quotas().balance(admitted);
+      refreshAt = totalBytes + REFRESH_BYTES;
+    }
+    uploads.quotas().grow(admitted, reservation, totalBytes, balance);
+  }
+
+  private void checkNotCancelled() {
+    if (reservation.isCancelled()) {
+      throw new ProblemException(
+          Problem.of(
+              Problem.Kind.NOT_FOUND,
+              ErrorCodes.UPLOAD_NOT_FOUND,
+              "The upload was cancelled. Start a new upload."));
+    }
   }
 
   /// Reserves quota and disk space for the content that has arrived so far.
@@ -136,7 +167,7 @@ public final class UploadAdmission implements AutoCloseable {
   /// Requests pins for all [protected][#protect] roots, or for none.
   ///
   /// @param settings maps a root and the settings of the owner's existing request, or the defaults,
-  ///     to the new settings
+  ///   to the new settings
   /// @return the allocated peers of each root
   public Map<Cid, List<String>> request(
       List<Cid> roots, BiFunction<Cid, PinSpec, PinSpec> settings) {
@@ -149,7 +180,8 @@ public final class UploadAdmission implements AutoCloseable {
       measured.add(new PinService.Measured(wish, Objects.requireNonNull(sizes.get(wish.cid()))));
     }
     Map<Cid, List<String>> allocations = new HashMap<>();
-    for (Outcome.Done done : upload.want(current, measured)) {
+    checkNotCancelled();
+    for (Outcome.Done done : reservation.spend(() -> upload.want(current, measured))) {
       Pin pin = Objects.requireNonNull(done.pin(), "pin");
       allocations.put(
           pin.cid(),
@@ -175,7 +207,9 @@ public final class UploadAdmission implements AutoCloseable {
 
   @Override
   public void close() {
-    reservation.close();
+    if (ownsReservation) {
+      reservation.close();
+    }
     space.close();
     upload.close();
   }

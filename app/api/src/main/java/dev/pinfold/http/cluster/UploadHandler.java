@@ -61,12 +61,11 @@ public final class UploadHandler {
             WhenEmpty.NO_CONTENT,
             sink -> items.forEach(item -> sink.item(Json.document(item))));
       } else {
-        exchange.json(
-            json -> {
-              json.beginArray();
-              items.forEach(item -> item.accept(json));
-              json.endArray();
-            });
+        exchange.json(json -> {
+          json.beginArray();
+          items.forEach(item -> item.accept(json));
+          json.endArray();
+        });
       }
     }
   }
@@ -93,7 +92,7 @@ public final class UploadHandler {
 
   /// Returns whether an owner has a byte quota.
   public boolean isLimited(Owner owner) {
-    return uploads().quotas().isLimited(owner);
+    return uploads().quotas().max(owner) > 0;
   }
 
   /// The content of an upload through the admin API.
@@ -113,11 +112,8 @@ public final class UploadHandler {
     UploadCommand command =
         AddOptions.defaults(content.car(), content.wrapped(), content.cidVersion());
     try (UploadRun run = new UploadRun(uploads(), source, owner, command, content.dialect())) {
-      run.run(
-          (root, existing) ->
-              merged(
-                  new PinSpec.Builder().name(newName(name, run, root, existing)).build(),
-                  existing));
+      run.run((root, existing) ->
+          merged(new PinSpec.Builder().name(newName(name, run, root, existing)).build(), existing));
       return run.pinnedRoots();
     }
   }

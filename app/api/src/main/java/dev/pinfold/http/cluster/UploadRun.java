@@ -129,8 +129,7 @@ final class UploadRun implements AutoCloseable {
     try (form;
         blocks;
         UploadAdmission admission =
-            new UploadAdmission(
-                uploads, owner, source::isWanted, source.isStored() ? source.length() : 0)) {
+            new UploadAdmission(uploads, owner, source::isWanted, source.reservation())) {
       admission.checkClass(storageClass);
       receive(admission);
       owner.get().checkMayWrite();
@@ -181,8 +180,8 @@ final class UploadRun implements AutoCloseable {
     return allocations.getOrDefault(root.cid(), List.of());
   }
 
-  /// Returns the name of the file or directory that a root came from. A wrapping directory has
-  /// that of its only entry, or else an empty one.
+  /// Returns the name of the file or directory that a root came from. A wrapping directory has that
+  /// of its only entry, or else an empty one.
   String fileName(Cid root) {
     return command.wrapped() && tree != null ? tree.onlyEntry() : rootNames.getOrDefault(root, "");
   }
@@ -426,17 +425,16 @@ final class UploadRun implements AutoCloseable {
     response
         .lines()
         .map(command::read)
-        .forEach(
-            item -> {
-              Cid cid = item.cid();
-              if (cid != null) {
-                admission.checkAllowed(cid.toString());
-                if (command.isRoot(item)) {
-                  addRoot(item);
-                  blocks.writeLine(key(cid));
-                }
-              }
-            });
+        .forEach(item -> {
+          Cid cid = item.cid();
+          if (cid != null) {
+            admission.checkAllowed(cid.toString());
+            if (command.isRoot(item)) {
+              addRoot(item);
+              blocks.writeLine(key(cid));
+            }
+          }
+        });
   }
 
   private void protect(UploadAdmission admission) {

@@ -2,9 +2,11 @@ package dev.pinfold.http.cluster;
 
 import dev.pinfold.http.Query;
 import dev.pinfold.http.form.FormConverter;
+import dev.pinfold.pins.quotas.Reservations;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Supplies the bytes of an [UploadRun]: a request body, or the file of a resumable upload.
 public interface UploadSource {
@@ -15,9 +17,16 @@ public interface UploadSource {
   /// Returns the length of the bytes, or 0 if it is unknown.
   long length();
 
-  /// Returns whether the bytes are on disk and their quota is reserved. They can then be converted
-  /// more than once, on any thread.
-  boolean isStored();
+  /// Returns the reservation of a resumable upload, or null for a request body.
+  default Reservations.@Nullable Hold reservation() {
+    return null;
+  }
+
+  /// Returns whether the bytes are on disk. They can then be converted more than once, on any
+  /// thread.
+  default boolean isStored() {
+    return reservation() != null;
+  }
 
   /// Returns an upper bound for the number of files, without reading them.
   default long filesMax() {

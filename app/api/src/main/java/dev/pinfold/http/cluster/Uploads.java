@@ -73,7 +73,7 @@ public final class Uploads implements AutoCloseable {
   private final Peers peers;
   private final Registry registry;
   private final IpfsDaemon daemon;
-  private final UploadQuotas quotas;
+  private final ByteQuotas quotas;
   private final UploadClasses classes;
   private final Spool spool;
   private final AtomicLong runningBytes = new AtomicLong();
@@ -103,7 +103,7 @@ public final class Uploads implements AutoCloseable {
     this.peers = peers;
     this.registry = registry;
     this.daemon = daemon;
-    this.quotas = new UploadQuotas(byteQuotas);
+    this.quotas = byteQuotas;
     this.classes = new UploadClasses(service.classes(), peers, this::localPeers);
     this.spool = spool;
     this.clock = clock;
@@ -114,7 +114,7 @@ public final class Uploads implements AutoCloseable {
     return daemon;
   }
 
-  UploadQuotas quotas() {
+  ByteQuotas quotas() {
     return quotas;
   }
 
@@ -366,23 +366,21 @@ public final class Uploads implements AutoCloseable {
         if (pin != null && !pin.isReleased() && !inFlight.containsKey(root)) {
           decided.add(root);
         }
-        attempt(
-            () -> {
-              if (mayRelease(root, pin, record)) {
-                release(root);
-              } else if (record != null
-                  && record.at().isAfter(clock.instant().plus(GRACE_PERIOD))) {
-                // The clock was set back, so the grace period starts again.
-                record(key(ROOT_KEY, daemonId, root));
-              } else if (pin != null && !pin.isReleased() && record != null) {
-                keepAvailable(pin, record);
-                if (pin.status() == PinStatus.PINNED && !isAllocatedHere(pin)) {
-                  service.evidence().forMinimum(pin, record.at());
-                } else {
-                  service.requestSyncs(pin);
-                }
-              }
-            });
+        attempt(() -> {
+          if (mayRelease(root, pin, record)) {
+            release(root);
+          } else if (record != null && record.at().isAfter(clock.instant().plus(GRACE_PERIOD))) {
+            // The clock was set back, so the grace period starts again.
+            record(key(ROOT_KEY, daemonId, root));
+          } else if (pin != null && !pin.isReleased() && record != null) {
+            keepAvailable(pin, record);
+            if (pin.status() == PinStatus.PINNED && !isAllocatedHere(pin)) {
+              service.evidence().forMinimum(pin, record.at());
+            } else {
+              service.requestSyncs(pin);
+            }
+          }
+        });
       }
     }
 
@@ -411,11 +409,10 @@ public final class Uploads implements AutoCloseable {
 
     private List<Peer> livePeers(Pin pin, PlacementStatus... statuses) {
       return alive.values().stream()
-          .filter(
-              peer -> {
-                Placement placement = pin.placements().get(peer.id());
-                return placement != null && List.of(statuses).contains(placement.status());
-              })
+          .filter(peer -> {
+            Placement placement = pin.placements().get(peer.id());
+            return placement != null && List.of(statuses).contains(placement.status());
+          })
           .toList();
     }
 

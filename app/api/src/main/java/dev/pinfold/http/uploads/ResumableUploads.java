@@ -1,11 +1,11 @@
 package dev.pinfold.http.uploads;
 
 import dev.pinfold.base.MemoryPool;
-import dev.pinfold.base.ProblemException;
 import dev.pinfold.http.cluster.UploadHandler;
+import dev.pinfold.http.cluster.UploadHandler.Root;
 import dev.pinfold.http.form.Spool;
 import dev.pinfold.pins.Registry;
-import dev.pinfold.pins.quotas.UploadReservations;
+import dev.pinfold.pins.quotas.Reservations;
 import dev.pinfold.pins.service.Owner;
 import dev.pinfold.pins.service.Services;
 import java.time.Duration;
@@ -16,8 +16,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -67,9 +67,6 @@ public final class ResumableUploads implements AutoCloseable {
 
   private final AtomicLongArray events = new AtomicLongArray(Event.values().length);
 
-  /// Serializes the creations of an owner, whose check of the pin quota is not atomic.
-  private final Object[] creating = Stream.generate(Object::new).limit(64).toArray();
-
   private volatile boolean closed;
 
   /// @param members null unless this server is the leader of a replicated cluster
@@ -118,13 +115,6 @@ public final class ResumableUploads implements AutoCloseable {
   /// @param secret the hash of the secret in its URL
   /// @throws FailureException 410 if the ID is that of a signed URL that has been used
   UploadRecord create(String id, UploadGrant grant, String secret, long length, String metadata) {
-    synchronized (creating[grant.owner() % creating.length]) {
-      return createExclusively(id, grant, secret, length, metadata);
-    }
-  }
-
-  private UploadRecord createExclusively(
-      String id, UploadGrant grant, String secret, long length, String metadata) {
     if (length > lengthMax()) {
       throw UploadErrors.tooLarge("bytes in an upload (Tus-Max-Size)", lengthMax());
     }
@@ -144,7 +134,9 @@ public final class ResumableUploads implements AutoCloseable {
             now().plus(UploadRecord.LIFETIME),
             null,
             new UploadRecord.Receiving());
-    reserve(owner, record);
+    if (!services.pins().reserveUpload(owner, id, length, PER_OWNER_MAX)) {
+      throw UploadErrors.tooMany("unfinished uploads", PER_OWNER_MAX);
+    }
     Spool.Claim claim = null;
     try {
       claim = spool.claim(owner.number(), length);
@@ -166,31 +158,23 @@ public final class ResumableUploads implements AutoCloseable {
     return record;
   }
 
-  private void reserve(Owner owner, UploadRecord record) {
-    services.pins().checkMayAdd(owner);
-    long bytesMax = services.byteQuotas().max(owner);
-    long freeBytes =
-        bytesMax == 0
-            ? Long.MAX_VALUE
-            : bytesMax - services.store().usage().of(owner.number()).bytes();
-    AtomicInteger open = new AtomicInteger();
-    boolean added =
-        services
-            .uploadReservations()
-            .add(
-                owner.number(),
-                record.id(),
-                new UploadReservations.Entry(record.length(), now().toEpochMilli()),
-                others -> {
-                  open.set(others.size());
-                  long reserved = others.stream().mapToLong(UploadReservations.Entry::bytes).sum();
-                  return others.size() < PER_OWNER_MAX && reserved + record.length() <= freeBytes;
-                });
-    if (!added) {
-      throw open.get() >= PER_OWNER_MAX
-          ? UploadErrors.tooMany("unfinished uploads", PER_OWNER_MAX)
-          : new ProblemException(services.byteQuotas().reject(owner, record.length()));
-    }
+  /// Returns the unfinished upload that an equal creation has started, or null.
+  ///
+  /// @param secret maps the ID of an upload to the hash of the secret that the caller would have
+  @Nullable UploadRecord findResumable(
+      UploadGrant grant, long length, String metadata, UnaryOperator<String> secret) {
+    services.reservations().refresh(grant.owner());
+    return services.reservations().of(grant.owner()).stream()
+        .flatMap(entry -> Stream.ofNullable(UploadRecord.find(registry, entry.id())))
+        .filter(record ->
+            record.isOpen()
+                && record.secret().equals(secret.apply(record.id()))
+                && record.grant().equals(grant)
+                && record.length() == length
+                && record.metadata().equals(metadata)
+                && record.expires().isAfter(now()))
+        .findFirst()
+        .orElse(null);
   }
 
   // ---- requests
@@ -249,13 +233,12 @@ public final class ResumableUploads implements AutoCloseable {
   /// Starts to bring the file of an upload to this server.
   Future<?> takeOver(UploadRecord record) {
     LocalUpload upload = localState(record);
-    return upload.inBackground(
-        () -> {
-          UploadRecord current = UploadRecord.find(registry, record.id());
-          if (current != null && current.isOpen() && !isHere(current)) {
-            replaceFile(current, upload);
-          }
-        });
+    return upload.inBackground(() -> {
+      UploadRecord current = UploadRecord.find(registry, record.id());
+      if (current != null && current.isOpen() && !isHere(current)) {
+        replaceFile(current, upload);
+      }
+    });
   }
 
   private void replaceFile(UploadRecord record, LocalUpload upload) {
@@ -317,26 +300,44 @@ public final class ResumableUploads implements AutoCloseable {
   /// Starts to pin an upload whose bytes are all here.
   Future<?> complete(UploadRecord record) {
     LocalUpload upload = localState(record);
-    return upload.inBackground(
-        () -> {
-          UploadRecord current = UploadRecord.find(registry, record.id());
-          if (current != null && current.isOpen() && current.part().equals(record.part())) {
-            UploadRecord.State state =
-                new UploadCompletion(
-                        services,
-                        current,
-                        parts.path(current.part()),
-                        () -> !upload.isClosed(),
-                        memory)
-                    .run(handler);
-            UploadRecord.update(
-                registry,
-                record.id(),
-                old -> old.isOpen() ? old.activeAt(now(), old.part()).with(state) : old);
-            note(state instanceof UploadRecord.Complete ? Event.COMPLETED : Event.FAILED);
-          }
-          releaseUnlessOpen(record.id());
-        });
+    return upload.inBackground(() -> {
+      // The hold outlasts the stored reservation, which would otherwise count beside the pins.
+      try (Reservations.Hold hold =
+          services.reservations().open(record.grant().owner(), record.id(), record.length())) {
+        UploadRecord current = UploadRecord.find(registry, record.id());
+        if (current != null && current.isOpen() && current.part().equals(record.part())) {
+          finish(
+              current,
+              new UploadCompletion(
+                      services,
+                      current,
+                      hold,
+                      parts.path(current.part()),
+                      () -> !upload.isClosed(),
+                      memory)
+                  .run(handler));
+        }
+        releaseUnlessOpen(record.id());
+      }
+    });
+  }
+
+  private void finish(UploadRecord record, UploadRecord.State state) {
+    UploadRecord.update(
+        registry,
+        record.id(),
+        old -> old.isOpen() ? old.activeAt(now(), old.part()).with(state) : old);
+    note(state instanceof UploadRecord.Complete ? Event.COMPLETED : Event.FAILED);
+  }
+
+  /// Ends an owner's form or resumable upload, and returns false if it is not unfinished.
+  boolean cancel(int owner, String id) {
+    UploadRecord record = UploadRecord.find(registry, id);
+    boolean resumable = record != null && record.isOpen() && record.grant().owner() == owner;
+    if (resumable) {
+      terminate(record);
+    }
+    return services.reservations().cancel(owner, id) || resumable;
   }
 
   /// Ends an upload. The pins of a complete upload stay.
@@ -353,7 +354,7 @@ public final class ResumableUploads implements AutoCloseable {
   private void releaseUnlessOpen(String id) {
     UploadRecord record = UploadRecord.find(registry, id);
     if (record == null || !record.isOpen()) {
-      services.uploadReservations().remove(UploadSecrets.owner(id), id);
+      services.reservations().remove(UploadSecrets.owner(id), id);
       forget(id);
       if (record != null) {
         parts.delete(record.part());
@@ -375,22 +376,26 @@ public final class ResumableUploads implements AutoCloseable {
     Set<String> stale = new HashSet<>(local.keySet());
     long settled = now().minus(PartDirectory.ORPHAN_AGE).toEpochMilli();
     services
-        .uploadReservations()
-        .forEach(
-            (id, reservation) -> {
-              UploadRecord record = UploadRecord.find(registry, id);
-              if (record == null) {
-                // A recent reservation may belong to a creation in progress.
-                if (reservation.createdMillis() < settled) {
-                  releaseUnlessOpen(id);
-                }
-              } else if (!record.isOpen()) {
-                releaseUnlessOpen(id);
-              } else if (!removeIfEnded(record) && (members != null || isHere(record))) {
-                local.computeIfAbsent(id, _ -> inherit(record));
-                stale.remove(id);
-              }
-            });
+        .reservations()
+        .forEachStored(reservation -> {
+          String id = reservation.id();
+          UploadRecord record = UploadRecord.find(registry, id);
+          if (record == null) {
+            // A recent reservation may belong to a creation in progress.
+            if (reservation.createdMillis() < settled) {
+              releaseUnlessOpen(id);
+            }
+          } else if (!record.isOpen()) {
+            releaseUnlessOpen(id);
+          } else if (wasPinnedBefore(record, settled)
+              && record.state() instanceof UploadRecord.Pinning pinning) {
+            finish(record, new UploadRecord.Complete(pinning.roots()));
+            releaseUnlessOpen(id);
+          } else if (!removeIfEnded(record) && (members != null || isHere(record))) {
+            local.computeIfAbsent(id, _ -> inherit(record));
+            stale.remove(id);
+          }
+        });
     for (String id : stale) {
       LocalUpload upload = local.get(id);
       if (upload != null && !upload.isBusy()) {
@@ -399,6 +404,16 @@ public final class ResumableUploads implements AutoCloseable {
     }
     ending.removeIf(upload -> !upload.isBusy());
     parts.deleteOrphans(parts.idleFiles(now()), registry);
+  }
+
+  /// Returns whether a server has stopped between an upload's requests and its result. The
+  /// reservation then counts beside the pins.
+  private boolean wasPinnedBefore(UploadRecord record, long millis) {
+    LocalUpload upload = local.get(record.id());
+    return record.state() instanceof UploadRecord.Pinning(Instant since, List<Root> roots)
+        && since.toEpochMilli() < millis
+        && (upload == null || !upload.isBusy())
+        && UploadCompletion.firstUnrequested(services, record, roots) == null;
   }
 
   private LocalUpload inherit(UploadRecord record) {

@@ -24,6 +24,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -38,6 +39,7 @@ final class TusResource {
   private static final String VERSION = "1.0.0";
   private static final String OFFSET = "Upload-Offset";
   private static final String LENGTH = "Upload-Length";
+  private static final String RESUME_KEY = "Pinfold-Resume-Key";
   private static final String BODY_TYPE = "application/offset+octet-stream";
   private static final Pattern SECRET = Pattern.compile("(" + UploadSecrets.ID + ")-[0-9a-f]{32}");
   private static final DateTimeFormatter HTTP_DATE =
@@ -121,7 +123,7 @@ final class TusResource {
     return Long.parseLong(text);
   }
 
-  /// Creates an upload.
+  /// Creates an upload, or finds the unfinished one that has the same resume key.
   ///
   /// @param base the URL of uploads relative to the request, so that a proxy's prefix stays
   /// @param created runs once the upload exists
@@ -138,8 +140,17 @@ final class TusResource {
     }
     String metadata = Objects.requireNonNullElse(exchange.header(UploadMetadata.HEADER), "");
     UploadMetadata.validate(metadata);
-    String secret = id + "-" + UploadSecrets.random();
-    UploadRecord record = uploads.create(id, grant, UploadSecrets.hash(secret), length, metadata);
+    String given = exchange.header(RESUME_KEY);
+    if (given != null && !given.matches("[!-~]{32,128}")) {
+      throw UploadErrors.invalidHeader(RESUME_KEY, "32 to 128 ASCII characters");
+    }
+    String key = given == null ? UploadSecrets.random() : given;
+    UnaryOperator<String> hashes = upload -> UploadSecrets.hash(UploadSecrets.derive(upload, key));
+    UploadRecord record =
+        given == null ? null : uploads.findResumable(grant, length, metadata, hashes);
+    if (record == null) {
+      record = uploads.create(id, grant, hashes.apply(id), length, metadata);
+    }
     created.run();
     if (length == 0) {
       // Clients send no PATCH for an empty file.
@@ -150,7 +161,7 @@ final class TusResource {
         throw e;
       }
     }
-    exchange.setHeader("Location", base + secret);
+    exchange.setHeader("Location", base + UploadSecrets.derive(record.id(), key));
     respond(exchange, 201, record, 0);
   }
 

@@ -19,6 +19,7 @@ import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
 import dev.pinfold.pins.PinBatches;
 import dev.pinfold.pins.PinEvent;
+import dev.pinfold.pins.quotas.Reservations;
 import dev.pinfold.pins.service.Services;
 import java.io.BufferedInputStream;
 import java.io.IOException;
@@ -26,7 +27,6 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -46,13 +46,20 @@ final class UploadCompletion implements UploadSource {
   private final UploadRecord record;
   private final UploadSettings settings;
   private final UploadMetadata metadata;
+  private final Reservations.Hold reservation;
   private final Path file;
   private final BooleanSupplier wanted;
   private final RequestPermit memory;
   private boolean requested;
 
   UploadCompletion(
-      Services services, UploadRecord record, Path file, BooleanSupplier wanted, MemoryPool pool) {
+      Services services,
+      UploadRecord record,
+      Reservations.Hold reservation,
+      Path file,
+      BooleanSupplier wanted,
+      MemoryPool pool) {
+    this.reservation = reservation;
     this.services = services;
     this.record = record;
     this.settings = record.grant().settings();
@@ -78,19 +85,12 @@ final class UploadCompletion implements UploadSource {
         }
         checkNotRemoved(earlier);
       }
-      List<Root> roots = new ArrayList<>();
-      services
-          .uploadReservations()
-          .spend(
-              record.id(),
-              () ->
-                  roots.addAll(
-                      handler.upload(
-                          this,
-                          () -> record.grant().requireOwner(services.owners()),
-                          settings.content(),
-                          settings.name())));
-      return new UploadRecord.Complete(roots);
+      return new UploadRecord.Complete(
+          handler.upload(
+              this,
+              () -> record.grant().requireOwner(services.owners()),
+              settings.content(),
+              settings.name()));
     } catch (ProblemException | FailureException e) {
       Failure failure = Failures.of(e, ErrorShape.problemDetails());
       if (!isWanted() || failure.code().equals(ErrorCodes.UPLOAD_INCOMPLETE)) {
@@ -130,11 +130,10 @@ final class UploadCompletion implements UploadSource {
   private void checkNotRemoved(UploadRecord.Pinning earlier) {
     for (Root root : earlier.roots()) {
       if (services.store().events(root.cid(), EVENTS_MAX).stream()
-          .anyMatch(
-              event ->
-                  (event.kind() == PinEvent.Kind.RELEASED || event.kind() == PinEvent.Kind.EXPIRED)
-                      && event.owner() == record.grant().owner()
-                      && !event.at().isBefore(earlier.since()))) {
+          .anyMatch(event ->
+              (event.kind() == PinEvent.Kind.RELEASED || event.kind() == PinEvent.Kind.EXPIRED)
+                  && event.owner() == record.grant().owner()
+                  && !event.at().isBefore(earlier.since()))) {
         throw UploadErrors.unpinned(root.cid());
       }
     }
@@ -185,8 +184,8 @@ final class UploadCompletion implements UploadSource {
   }
 
   @Override
-  public boolean isStored() {
-    return true;
+  public Reservations.Hold reservation() {
+    return reservation;
   }
 
   @Override

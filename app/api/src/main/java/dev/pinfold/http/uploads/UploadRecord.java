@@ -82,6 +82,13 @@ record UploadRecord(
     return state instanceof Receiving || state instanceof Pinning;
   }
 
+  /// Returns the name of the pins or of the only file, or an empty string.
+  String name() {
+    String given = grant.settings().name();
+    UploadMetadata file = UploadMetadata.parse(metadata);
+    return given.isEmpty() && file.formType() == null ? file.fileName() : given;
+  }
+
   UploadRecord with(State next) {
     return new UploadRecord(id, grant, secret, length, metadata, part, expires, missingSince, next);
   }

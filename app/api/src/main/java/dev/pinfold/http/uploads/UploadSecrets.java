@@ -25,7 +25,12 @@ final class UploadSecrets {
     return HexFormat.of().formatHex(Sha256.of(secret), 0, 16);
   }
 
+  /// Returns the secret of a resumable upload's URL.
+  static String derive(String id, String key) {
+    return id + "-" + hash(id + " " + key);
+  }
+
   static int owner(String id) {
-    return Integer.parseInt(id.substring(0, id.indexOf('-')));
+    return (int) Long.parseLong(id.substring(0, id.indexOf('-')));
   }
 }

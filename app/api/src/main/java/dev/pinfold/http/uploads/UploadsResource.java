@@ -21,7 +21,9 @@ import dev.pinfold.http.cluster.RequestSource;
 import dev.pinfold.http.cluster.UploadHandler;
 import dev.pinfold.http.cluster.UploadHandler.Root;
 import dev.pinfold.http.json.Json;
+import dev.pinfold.http.json.JsonWriter;
 import dev.pinfold.model.Rfc3339;
+import dev.pinfold.pins.quotas.Reservations;
 import dev.pinfold.pins.service.Owner;
 import dev.pinfold.pins.service.Owners;
 import dev.pinfold.pins.service.Services;
@@ -29,6 +31,8 @@ import java.net.URLEncoder;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -46,6 +50,8 @@ public final class UploadsResource {
           .add("PATCH /v1/uploads/{secret}", URL_SECRET, ONCE, STREAM, r -> r.tus::patch)
           .add("POST /v1/uploads/{secret}", URL_SECRET, ONCE, STREAM, r -> r.tus::override)
           .add("DELETE /v1/uploads/{secret}", URL_SECRET, ONCE, NONE, r -> r.tus::delete)
+          .add("GET /v1/unfinished-uploads", OWNER_READ, RETRY, r -> r::listUnfinished)
+          .add("DELETE /v1/unfinished-uploads/{id}", OWNER_PIN, ONCE, NONE, r -> r::cancel)
           .add("POST /v1/upload-urls", OWNER_PIN, ONCE, kib(16), r -> r::createUrl)
           .add("OPTIONS /v1/upload-urls/{secret}", URL_SECRET, RETRY, NONE, r -> r::describeUrl)
           .add("POST /v1/upload-urls/{secret}", URL_SECRET, ONCE, STREAM, r -> r::uploadToUrl);
@@ -82,12 +88,11 @@ public final class UploadsResource {
   private void describe(Exchange exchange) {
     Parameters.of(exchange);
     exchange.json(
-        Json.document(
-            json ->
-                json.beginObject()
-                    .bool("enabled", handler.isEnabled())
-                    .text("gateway_url", links.gatewayUrl())
-                    .endObject()));
+        Json.document(json ->
+            json.beginObject()
+                .bool("enabled", handler.isEnabled())
+                .text("gateway_url", links.gatewayUrl())
+                .endObject()));
   }
 
   private void describeTus(Exchange exchange) {
@@ -138,11 +143,10 @@ public final class UploadsResource {
     exchange.answer(
         201,
         "application/json",
-        Json.document(
-            json -> {
-              links.writeRoots(services, grant, roots, json.beginObject());
-              json.endObject();
-            }));
+        Json.document(json -> {
+          links.writeRoots(services, grant, roots, json.beginObject());
+          json.endObject();
+        }));
   }
 
   private Owner owner(Exchange exchange, @Nullable String name) {
@@ -152,6 +156,51 @@ public final class UploadsResource {
       return scope.owner(name);
     }
     return caller == null ? owners.ensure(defaultOwner) : caller;
+  }
+
+  // ---- unfinished uploads
+
+  private void listUnfinished(Exchange exchange) {
+    String name = Parameters.of(exchange, "owner").text("owner");
+    Scope scope = Scope.of(exchange, owners);
+    Owner owner =
+        name != null
+            ? scope.owner(name)
+            : scope.only() != null ? scope.only() : owners.find(defaultOwner);
+    List<Reservations.Entry> entries = new ArrayList<>();
+    if (owner != null) {
+      services.reservations().refresh(owner.number());
+      entries.addAll(services.reservations().of(owner.number()));
+      entries.sort(Comparator.comparingLong(Reservations.Entry::createdMillis));
+    }
+    exchange.json(
+        Json.document(json -> {
+          json.beginObject().beginArray("uploads");
+          entries.forEach(entry -> write(entry, json));
+          json.endArray().endObject();
+        }));
+  }
+
+  private void write(Reservations.Entry entry, JsonWriter json) {
+    UploadRecord record = UploadRecord.find(services.registry(), entry.id());
+    json.beginObject()
+        .text("id", entry.id())
+        .text("name", record == null ? "" : record.name())
+        .number("reserved_bytes", entry.bytes())
+        .text("created_at", Rfc3339.format(Instant.ofEpochMilli(entry.createdMillis())))
+        .text("expires_at", record == null ? null : Rfc3339.format(record.expires()))
+        .endObject();
+  }
+
+  private void cancel(Exchange exchange) {
+    Parameters.of(exchange);
+    String id = exchange.path("id");
+    if (!id.matches(UploadSecrets.ID)
+        || !Scope.of(exchange, owners).has(UploadSecrets.owner(id))
+        || !resumable.cancel(UploadSecrets.owner(id), id)) {
+      throw UploadErrors.notFound();
+    }
+    exchange.empty(204);
   }
 
   // ---- signed URLs
@@ -189,12 +238,11 @@ public final class UploadsResource {
     exchange.answer(
         201,
         "application/json",
-        Json.document(
-            json ->
-                json.beginObject()
-                    .text("url", base + "/v1/upload-urls/" + secret)
-                    .text("expires_at", Rfc3339.format(expires))
-                    .endObject()));
+        Json.document(json ->
+            json.beginObject()
+                .text("url", base + "/v1/upload-urls/" + secret)
+                .text("expires_at", Rfc3339.format(expires))
+                .endObject()));
   }
 
   private Instant expiry(Members body, Principal caller) {

@@ -369,7 +369,7 @@ class ResumableUploadsTest extends UploadFixture {
     create(5 << 20);
     restart("a", null);
     expect(503, "spool_full", send(creation("/v1/uploads", 2 << 20)));
-    assertEquals(5 << 20, services.uploadReservations().bytes(alice.number()));
+    assertEquals(5 << 20, services.reservations().bytes(alice.number()));
   }
 
   @Test
@@ -396,7 +396,7 @@ class ResumableUploadsTest extends UploadFixture {
     expect(status, sendRest(upload, CONTENT, 300_000));
     uploads.sweep();
 
-    assertEquals(0, services.uploadReservations().bytes(alice.number()));
+    assertEquals(0, services.reservations().bytes(alice.number()));
     assertEquals(0, spool.usedBytes() + spool.reservedBytes());
     assertEquals(List.of(), partFiles());
     cluster.pass(UploadRecord.LIFETIME);

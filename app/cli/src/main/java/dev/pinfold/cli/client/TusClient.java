@@ -20,8 +20,8 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Sends a form as a resumable upload (tus 1.0), and resumes it after a broken connection or a
-/// failure of the server. Not thread-safe.
+/// Sends a form as a resumable upload (tus 1.0), and resumes it after a broken connection, a
+/// failure of the server or the end of an earlier process. Not thread-safe.
 public final class TusClient {
 
   private static final String PATH = "/v1/uploads";
@@ -43,6 +43,9 @@ public final class TusClient {
 
     long length();
 
+    /// Returns a secret that stays the same until the body changes, also in another process.
+    String resumeKey();
+
     /// Reads the body from an offset.
     ///
     /// @throws IOException also from the stream, if the content has changed
@@ -62,6 +65,11 @@ public final class TusClient {
     this.interruption = interruption;
     this.timeout = timeout;
     this.notes = notes;
+  }
+
+  /// Returns the secret from which a form derives its [resume key][Form#resumeKey].
+  public static String credential(ApiClient client) {
+    return String.valueOf(client.access().authorization());
   }
 
   /// Uploads a form.
@@ -104,6 +112,7 @@ public final class TusClient {
         send(
             request("POST", PATH + query)
                 .with("Upload-Length", Long.toString(form.length()))
+                .with("Pinfold-Resume-Key", form.resumeKey())
                 .with("Upload-Metadata", "filetype " + type),
             response -> client.checked(response).header("Location"));
     if (location == null) {

@@ -1,6 +1,6 @@
 // Resumable uploads with the tus protocol. The files are sent as one form, so that a folder resumes like a single file.
 
-import { ask, kept, Problem, send, session } from './api.js'
+import { ask, change, kept, path, Problem, send, session } from './api.js'
 
 const TUS = { 'Tus-Resumable': '1.0.0' }
 
@@ -28,6 +28,15 @@ export async function discard (upload) {
     if (!hasEnded(problem)) throw problem
   }
   forget(upload)
+}
+
+/** Cancels an upload that the server lists, which another browser or program may have started. */
+export async function cancel ({ id }) {
+  try {
+    await change('DELETE', path`unfinished-uploads/${id}`)
+  } catch (problem) {
+    if (!hasEnded(problem)) throw problem
+  }
 }
 
 /** Identifies a choice of files and options. Pages without TLS have no SHA-256, so this is FNV-1a with 64 bits. */

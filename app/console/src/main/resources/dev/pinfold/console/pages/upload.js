@@ -1,8 +1,8 @@
-import { html, render } from '../lit-html/lit-html.js'
+import { html } from '../lit-html/lit-html.js'
 import { isOperator, may, Problem, query } from '../core/api.js'
 import { link } from '../core/place.js'
 import { size, t } from '../core/text.js'
-import { discard, unfinished, upload } from '../core/tus.js'
+import { cancel, discard, unfinished, upload } from '../core/tus.js'
 import { ago, button, card, cidButton, command, gatewayLink, heading, quiet, short, text, trouble } from '../parts/bits.js'
 import { FileChooser } from '../parts/file-chooser.js'
 import { choice, field, form, submit } from '../parts/form.js'
@@ -50,29 +50,31 @@ const uploadForm = (chooser, owner) => form(html`
   </div>
   <div class="bar">${submit(t('upload.run'))}</div>`, typed => send(chooser, typed), 'card')
 
-const unfinishedList = Object.assign(document.createElement('div'), { className: 'optional' })
+const drawUnfinished = () => dispatchEvent(new Event('changed'))
 
-function drawUnfinished () {
-  const uploads = transfer.isRunning ? [] : unfinished()
-  render(uploads.length
+/** This browser also knows the uploads that an operator has started for other owners. */
+function unfinishedCard ({ uploads: listed }) {
+  const own = unfinished()
+  const others = listed.filter(({ id }) => !own.some(({ target }) => target.includes(id)))
+  const uploads = [...own, ...others.map(one => ({ id: one.id, label: one.name || one.id, total: one.reserved_bytes, created: one.created_at }))]
+  return uploads.length && !transfer.isRunning
     ? card(t('upload.unfinished'), [quiet(t('upload.continue')), table(uploads, [
       [t('name'), one => text(one.label), 'wide'],
       [t('size'), one => size(one.total), 'figure'],
       [t('created'), one => ago(one.created)],
-      actions(one => button(t('upload.discard'), () => discard(one).then(drawUnfinished)))
+      actions(one => button(t('upload.discard'), () => one.target ? discard(one).then(drawUnfinished) : cancel(one)))
     ])])
-    : '', unfinishedList)
+    : ''
 }
 
 const disabled = () => card(t('upload.off'), [quiet(t('upload.how')), isOperator() ? command`pinfold serve --set ipfs.add-api=http://127.0.0.1:5001` : ''])
 
 export default ({ owner }) => {
   const chooser = new FileChooser()
-  drawUnfinished()
   return html`
     ${heading(t('upload'), isOperator() ? '' : html`<a href=${link('connect')}>${t('upload.api')}</a>`)}
     ${may('pin') ? live('uploads', ({ enabled }) => enabled ? uploadForm(chooser, owner) : disabled(), { seconds: 300 }) : quiet(t('problem.right_missing'))}
     ${transfer.status}
-    ${unfinishedList}
+    ${may('pin') ? live('unfinished-uploads', unfinishedCard, { seconds: 30 }) : ''}
     ${isOperator() ? card(t('upload.commands'), command`pinfold add --wait PATH`) : ''}`
 }

@@ -276,7 +276,7 @@ export default {
   'upload.interrupted': 'The upload was interrupted, and will resume automatically.',
   'upload.finishing': 'All data has been sent. The server is adding it to IPFS.',
   'upload.unfinished': 'Unfinished uploads',
-  'upload.continue': 'To continue one, upload the same files with the same options. An unfinished upload reserves storage until you discard it or it expires.',
+  'upload.continue': 'To continue an upload of this browser, upload the same files with the same options. An unfinished upload reserves storage until you discard it or it expires.',
   'upload.discard': 'Discard',
   'upload.format': 'Pin as',
   'upload.each': 'One pin per file or folder',

@@ -38,14 +38,15 @@ public final class ByteLimits {
   /// An owner's byte quota.
   ///
   /// @param bytes 0 for no limit
-  /// @param sinceMillis when the limit was introduced or last lowered. Content that a peer
-  ///     had pinned by then is exempt, even if it is measured later
+  /// @param sinceMillis when the limit was introduced or last lowered. Content that a peer had
+  ///   pinned by then is exempt, even if it is measured later
   public record Limit(long bytes, @JsonProperty("since") long sinceMillis) {
     static final Limit NONE = new Limit(0, 0);
   }
 
   private final Registry registry;
   private final PinStore store;
+  private final Reservations reservations;
   private final Clock clock;
   private final Cache<Integer, Limit> limits = RecordCache.create();
   private final Cache<String, Boolean> inUse = RecordCache.create();
@@ -55,7 +56,8 @@ public final class ByteLimits {
   /// map.
   private final Map<Cid, Integer> deciding = new HashMap<>();
 
-  public ByteLimits(Registry registry, PinStore store, Clock clock) {
+  public ByteLimits(Registry registry, PinStore store, Reservations reservations, Clock clock) {
+    this.reservations = reservations;
     this.registry = registry;
     this.store = store;
     this.clock = clock;
@@ -86,9 +88,26 @@ public final class ByteLimits {
         : Limit.NONE;
   }
 
-  public long remaining(int owner) {
+  /// Returns an owner's limit less its usage, or [#UNLIMITED]. It is negative beyond the limit.
+  public long balance(int owner) {
     long max = limit(owner).bytes();
-    return max == 0 ? UNLIMITED : Math.max(0, max - store.usage().of(owner).bytes());
+    return max == 0 ? UNLIMITED : max - store.usage().of(owner).bytes();
+  }
+
+  /// Returns the part of the [#balance] that no other upload has reserved.
+  public long available(int owner) {
+    long balance = balance(owner);
+    return balance == UNLIMITED ? UNLIMITED : unreserved(owner, balance);
+  }
+
+  /// An upload keeps its own reservation, even if the quota no longer covers all of them.
+  public long unreserved(int owner, long balance) {
+    return Math.max(
+        balance - reservations.bytes(owner), Math.min(balance, reservations.spendableBytes()));
+  }
+
+  public long remaining(int owner) {
+    return Math.max(0, available(owner));
   }
 
   /// Returns the bytes that a replacement may add, or [#UNLIMITED]. Both versions together can
@@ -106,7 +125,7 @@ public final class ByteLimits {
       // A root that is released in between would be in only one of the two values.
       long again = store.usage().of(owner).bytes();
       if (again == used || reads == READS_MAX) {
-        return max - Math.max(used, again) + freed;
+        return max - Math.max(used, again) - reservations.bytes(owner) + freed;
       }
       used = again;
     }
@@ -143,9 +162,8 @@ public final class ByteLimits {
       return action.get();
     } finally {
       synchronized (deciding) {
-        cids.forEach(
-            cid ->
-                deciding.computeIfPresent(cid, (_, held) -> held == count ? null : held - count));
+        cids.forEach(cid ->
+            deciding.computeIfPresent(cid, (_, held) -> held == count ? null : held - count));
         deciding.notifyAll();
       }
       if (interrupted) {

@@ -13,7 +13,7 @@ import java.util.concurrent.ConcurrentHashMap;
 public final class Quotas {
 
   private final PinStore store;
-  private final UploadReservations uploads;
+  private final Reservations uploads;
   private final Map<Integer, Account> accounts = new ConcurrentHashMap<>();
 
   /// The reservations of one owner. It exists while a call waits for room or has some reserved.
@@ -25,7 +25,7 @@ public final class Quotas {
     long reserved;
   }
 
-  public Quotas(PinStore store, UploadReservations uploads) {
+  public Quotas(PinStore store, Reservations uploads) {
     this.uploads = uploads;
     this.store = store;
   }
@@ -80,11 +80,11 @@ public final class Quotas {
 
   /// Returns the number of an owner's requests, including those that uploads have reserved.
   public long used(int owner) {
-    long used = uploads.pins(owner);
+    long used = 0;
     for (long counted : store.requestCounts(owner).values()) {
       used += counted;
     }
-    return used;
+    return used + uploads.of(owner).size();
   }
 
   /// Releases a reservation, as its requests are stored or refused.

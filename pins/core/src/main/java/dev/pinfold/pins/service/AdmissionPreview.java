@@ -6,6 +6,7 @@ import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.quotas.Quotas;
+import dev.pinfold.pins.quotas.Reservations;
 import java.util.HashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -21,6 +22,7 @@ public final class AdmissionPreview {
 
   private final PinStore store;
   private final Quotas quotas;
+  private final Reservations reservations;
   private final ByteQuotas byteQuotas;
   private final @Nullable ContentFilter filter;
   private final Set<Cid> added = new HashSet<>();
@@ -28,10 +30,15 @@ public final class AdmissionPreview {
   private long bytes;
 
   AdmissionPreview(
-      PinStore store, Quotas quotas, ByteQuotas byteQuotas, @Nullable ContentFilter filter) {
+      PinStore store,
+      Quotas quotas,
+      Reservations reservations,
+      ByteQuotas byteQuotas,
+      @Nullable ContentFilter filter) {
     this.store = store;
     this.byteQuotas = byteQuotas;
     this.quotas = quotas;
+    this.reservations = reservations;
     this.filter = filter;
   }
 
@@ -69,7 +76,9 @@ public final class AdmissionPreview {
   private @Nullable Problem overPinQuota(Owner owner) {
     long max = owner.quota().pinsMax();
     long used = max == 0 ? 0 : quotas.used(owner.number()) + requests;
-    return max > 0 && used >= max ? owner.pinQuotaExceeded(used) : null;
+    return max > 0 && used >= max
+        ? owner.pinQuotaExceeded(used, reservations.of(owner.number()))
+        : null;
   }
 
   /// Counts the known size of a CID against the owner's byte quota, or returns why it does not fit.
@@ -84,7 +93,7 @@ public final class AdmissionPreview {
     }
     long size = pin == null ? 0 : pin.size() - Charges.of(pin, owner.number());
     long used = store.usage().of(owner.number()).bytes() + bytes;
-    if (used >= max || size > max - used) {
+    if (Math.max(1, size) > max - used - reservations.bytes(owner.number())) {
       return byteQuotas.exceeded(owner, used, size);
     }
     bytes += size;

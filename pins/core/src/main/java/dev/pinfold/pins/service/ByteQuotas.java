@@ -20,8 +20,8 @@ import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.Submission;
 import dev.pinfold.pins.quotas.ByteLimits;
 import dev.pinfold.pins.quotas.QuotaPreconditions;
+import dev.pinfold.pins.quotas.Reservations;
 import dev.pinfold.pins.quotas.SizeCheck;
-import dev.pinfold.pins.quotas.UploadReservations;
 import dev.pinfold.pins.requests.Retentions;
 import dev.pinfold.pins.rules.SizeRules;
 import dev.pinfold.pins.work.PinWriter;
@@ -54,7 +54,7 @@ public final class ByteQuotas {
   private final Registry registry;
   private final PinStore store;
   private final ByteLimits limits;
-  private final UploadReservations uploads;
+  private final Reservations uploads;
   private final QuotaEvents events;
   private final PinWriter writer;
   private final Retentions retentions;
@@ -63,7 +63,7 @@ public final class ByteQuotas {
 
   ByteQuotas(
       ByteLimits limits,
-      UploadReservations uploads,
+      Reservations uploads,
       Registry registry,
       PinStore store,
       QuotaEvents events,
@@ -93,7 +93,7 @@ public final class ByteQuotas {
 
   /// Returns the bytes that an owner may still add, or [#UNLIMITED].
   public long remaining(Owner owner) {
-    return Math.max(0, available(owner));
+    return limits.remaining(owner.number());
   }
 
   /// Records that an owner has reached its limit, and returns the problem for the client.
@@ -104,8 +104,7 @@ public final class ByteQuotas {
   }
 
   Problem exceeded(Owner owner, long used, long more) {
-    long reserved = uploads.bytes(owner.number());
-    Problem problem =
+    return Owner.withReservations(
         Problem.of(
                 Problem.Kind.LIMIT,
                 ErrorCodes.QUOTA_EXCEEDED,
@@ -113,8 +112,54 @@ public final class ByteQuotas {
             .with("owner", owner.name())
             .with("used_bytes", used)
             .with("more_bytes", more)
-            .with("allowed_bytes", max(owner));
-    return reserved == 0 ? problem : problem.with("reserved_bytes", reserved);
+            .with("allowed_bytes", max(owner)),
+        uploads.of(owner.number()));
+  }
+
+  /// Runs an action while nothing else on this server uses or reserves an owner's quota.
+  <T> T exclusively(Owner owner, Supplier<T> action) {
+    return limits.exclusively(List.of(owner.number()), action);
+  }
+
+  /// Returns whether bytes fit beside the reservations. Another server may just have freed one.
+  boolean isAvailable(Owner owner, long bytes) {
+    if (bytes <= limits.available(owner.number())) {
+      return true;
+    }
+    uploads.refresh(owner.number());
+    return bytes <= limits.available(owner.number());
+  }
+
+  /// Returns an owner's limit less its usage, or [#UNLIMITED].
+  public long balance(Owner owner) {
+    return limits.balance(owner.number());
+  }
+
+  /// Grows the reservation of a running upload. The final check is that of its requests.
+  ///
+  /// @param balance a recent [#balance], which saves a read if the bytes fit
+  /// @throws ProblemException `quota_exceeded`
+  public void grow(Owner owner, Reservations.Hold hold, long bytes, long balance) {
+    if (balance == UNLIMITED) {
+      hold.resize(bytes);
+      return;
+    }
+    boolean fits =
+        hold.spend(() ->
+            exclusively(
+                owner,
+                () -> {
+                  boolean granted =
+                      bytes <= limits.unreserved(owner.number(), balance)
+                          || isAvailable(owner, bytes);
+                  // A rejected upload frees its bytes at once, so that competing uploads do not all
+                  // fail.
+                  hold.resize(granted ? bytes : 0);
+                  return granted;
+                }));
+    if (!fits) {
+      throw new ProblemException(hold.spend(() -> reject(owner, bytes)));
+    }
   }
 
   /// Records that the owner with this number has reached its limit, if it has one.
@@ -242,7 +287,7 @@ public final class ByteQuotas {
   /// @throws ProblemException `replacement_in_progress`
   void checkOverlapIsFree(Owner owner, PinRequest replaced, Cid cid, PinMode mode) {
     if (replaced.status() == PinStatus.PINNED
-        && balance(owner) < 0
+        && limits.balance(owner.number()) < 0
         && retentions.isSuccessor(replaced.cid(), replaced.id())
         && Charges.expected(store.pin(cid), mode) == 0) {
       throw new ProblemException(
@@ -261,7 +306,7 @@ public final class ByteQuotas {
       @Nullable PinRequest replaced,
       Map<Integer, Long> excess) {
     int number = owner.number();
-    long free = available(owner);
+    long free = limits.available(number);
     List<Submission> fitting = new ArrayList<>(submissions.size());
     Map<Cid, Long> added = new HashMap<>();
     long pending = 0;
@@ -294,18 +339,6 @@ public final class ByteQuotas {
       }
     }
     return fitting;
-  }
-
-  /// Returns the remaining quota, which is negative while the owner exceeds it.
-  private long balance(Owner owner) {
-    long max = max(owner);
-    return max == 0 ? UNLIMITED : max - store.usage().of(owner.number()).bytes();
-  }
-
-  /// Returns the [#balance] without the bytes that unfinished uploads have reserved.
-  private long available(Owner owner) {
-    long balance = balance(owner);
-    return balance == UNLIMITED ? UNLIMITED : balance - uploads.bytes(owner.number());
   }
 
   private boolean fitsAsReplacement(Cid cid, RequestId id, @Nullable Cid replacement, long bytes) {
@@ -353,7 +386,7 @@ public final class ByteQuotas {
       }
     }
     long more = added.values().stream().mapToLong(Long::longValue).sum();
-    if (!added.isEmpty() && more > available(owner)) {
+    if (!added.isEmpty() && !isAvailable(owner, more)) {
       throw new ProblemException(reject(owner, more));
     }
   }
@@ -362,9 +395,8 @@ public final class ByteQuotas {
     List<UploadedSize> sizes =
         roots.stream()
             .filter(root -> root.bytes() > 0)
-            .map(
-                root ->
-                    new UploadedSize(root.wish().cid(), root.wish().spec().mode(), root.bytes()))
+            .map(root ->
+                new UploadedSize(root.wish().cid(), root.wish().spec().mode(), root.bytes()))
             .distinct()
             .toList();
     QuotaPreconditions.retrying(sizes, remaining -> storeSizesOnce(owner, remaining)).stream()

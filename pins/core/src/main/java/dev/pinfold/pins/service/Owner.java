@@ -3,7 +3,11 @@ package dev.pinfold.pins.service;
 import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.pins.quotas.Reservations;
 import java.time.Instant;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
 
 /// A tenant.
 ///
@@ -41,13 +45,32 @@ public record Owner(
   }
 
   /// Returns the rejection of a request that exceeds the pin quota.
-  Problem pinQuotaExceeded(long used) {
-    return Problem.of(
-            Problem.Kind.LIMIT,
-            ErrorCodes.QUOTA_EXCEEDED,
-            "the owner's pin quota is used up; remove pins or raise the quota")
-        .with("owner", name)
-        .with("used", used)
-        .with("allowed", quota.pinsMax());
+  Problem pinQuotaExceeded(long used, List<Reservations.Entry> uploads) {
+    return withReservations(
+        Problem.of(
+                Problem.Kind.LIMIT,
+                ErrorCodes.QUOTA_EXCEEDED,
+                "the owner's pin quota is used up; remove pins or raise the quota")
+            .with("owner", name)
+            .with("used", used)
+            .with("allowed", quota.pinsMax()),
+        uploads);
+  }
+
+  /// Names the uploads that have reserved part of an exceeded quota.
+  static Problem withReservations(Problem exceeded, List<Reservations.Entry> uploads) {
+    if (uploads.isEmpty()) {
+      return exceeded;
+    }
+    return new Problem(
+            exceeded.code(),
+            exceeded.kind(),
+            exceeded.message() + ", or cancel unfinished uploads, which `pinfold upload ls` lists",
+            exceeded.details())
+        .with("reserved_bytes", Reservations.sum(uploads))
+        .with("unfinished_uploads", uploads.size())
+        .with(
+            "largest_upload",
+            Collections.max(uploads, Comparator.comparingLong(Reservations.Entry::bytes)).id());
   }
 }

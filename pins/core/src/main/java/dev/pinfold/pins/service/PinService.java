@@ -27,6 +27,7 @@ import dev.pinfold.pins.allocation.Allocators;
 import dev.pinfold.pins.classes.OwnerClasses;
 import dev.pinfold.pins.clock.ConfirmedClock;
 import dev.pinfold.pins.quotas.Quotas;
+import dev.pinfold.pins.quotas.Reservations;
 import dev.pinfold.pins.requests.PresetRequests;
 import dev.pinfold.pins.requests.RequestIds;
 import dev.pinfold.pins.requests.Retentions;
@@ -63,6 +64,7 @@ public final class PinService {
   private final SpecRules specs;
   private final OwnerClasses classes;
   private final Quotas quotas;
+  private final Reservations reservations;
   private final ByteQuotas byteQuotas;
   private final PinWriter writer;
   private final Retentions retentions;
@@ -80,6 +82,7 @@ public final class PinService {
       SpecRules specs,
       OwnerClasses classes,
       Quotas quotas,
+      Reservations reservations,
       ByteQuotas byteQuotas,
       QuotaEvents quotaEvents,
       Retentions retentions,
@@ -93,6 +96,7 @@ public final class PinService {
     this.specs = specs;
     this.classes = classes;
     this.quotas = quotas;
+    this.reservations = reservations;
     this.byteQuotas = byteQuotas;
     this.quotaEvents = quotaEvents;
     this.retentions = retentions;
@@ -125,7 +129,7 @@ public final class PinService {
 
   /// Starts a prediction of which requests would be rejected, for a dry run.
   public AdmissionPreview preview() {
-    return new AdmissionPreview(store, quotas, byteQuotas, filter);
+    return new AdmissionPreview(store, quotas, reservations, byteQuotas, filter);
   }
 
   /// Checks a path before a daemon resolves it.
@@ -139,16 +143,64 @@ public final class PinService {
     }
   }
 
-  /// Checks that an owner may create at least one more request, without reserving it.
-  ///
-  /// @throws ProblemException `owner_suspended`, `owner_leaving`, `quota_exceeded`
-  public void checkMayAdd(Owner owner) {
+  private <T> T withFreePin(Owner owner, Supplier<T> action) {
     owner.checkMayWrite();
     int granted = quotas.reserve(owner.number(), owner.quota().pinsMax(), 1);
-    quotas.release(owner.number(), owner.quota().pinsMax(), granted);
-    if (granted == 0) {
-      throw pinQuotaExceeded(owner);
+    try {
+      if (granted == 0) {
+        throw pinQuotaExceeded(owner);
+      }
+      return action.get();
+    } finally {
+      quotas.release(owner.number(), owner.quota().pinsMax(), granted);
     }
+  }
+
+  /// Reserves one pin for an upload of unknown size. The caller must close the result.
+  ///
+  /// @throws ProblemException `owner_suspended`, `owner_leaving`, `quota_exceeded`
+  public Reservations.Hold reserveForm(Owner owner) {
+    return byteQuotas.exclusively(
+        owner,
+        () ->
+            withFreePin(
+                owner,
+                () -> {
+                  if (!byteQuotas.isAvailable(owner, 1)) {
+                    throw new ProblemException(byteQuotas.reject(owner, 0));
+                  }
+                  String id =
+                      owner.number() + "-" + ids.next(owner.number()).toString().replace("-", "");
+                  return reservations.open(owner.number(), id, 0);
+                }));
+  }
+
+  /// Stores the reservation of a resumable upload: one pin, and its length.
+  ///
+  /// @return false if the owner already has `uploadsMax` unfinished uploads
+  /// @throws ProblemException `owner_suspended`, `owner_leaving`, `quota_exceeded`
+  public boolean reserveUpload(Owner owner, String id, long bytes, int uploadsMax) {
+    return byteQuotas.exclusively(
+        owner,
+        () ->
+            withFreePin(
+                owner,
+                () -> {
+                  long balance = byteQuotas.balance(owner);
+                  if (reservations.add(
+                      owner.number(),
+                      id,
+                      bytes,
+                      others ->
+                          others.size() < uploadsMax
+                              && bytes <= balance - Reservations.sum(others))) {
+                    return true;
+                  }
+                  if (reservations.of(owner.number()).size() >= uploadsMax) {
+                    return false;
+                  }
+                  throw new ProblemException(byteQuotas.reject(owner, bytes));
+                }));
   }
 
   /// Checks that an owner's requests may name a storage class. An empty name is always allowed.
@@ -162,7 +214,7 @@ public final class PinService {
   private ProblemException pinQuotaExceeded(Owner owner) {
     long used = quotas.used(owner.number());
     quotaEvents.report(owner, "pins", used, owner.quota().pinsMax());
-    return new ProblemException(owner.pinQuotaExceeded(used));
+    return new ProblemException(owner.pinQuotaExceeded(used, reservations.of(owner.number())));
   }
 
   /// Asks the holders of a pin whose replicas are not known to be on disk for an early heartbeat.
@@ -223,14 +275,13 @@ public final class PinService {
     Instant now = clock.instant();
     List<Submission> submissions =
         roots.stream()
-            .map(
-                root ->
-                    submission(
-                        owner,
-                        root.wish(),
-                        now,
-                        Allocators.sized(peers.allocator(), root.bytes()),
-                        keyedSpec(owner, root.wish())))
+            .map(root ->
+                submission(
+                    owner,
+                    root.wish(),
+                    now,
+                    Allocators.sized(peers.allocator(), root.bytes()),
+                    keyedSpec(owner, root.wish())))
             .toList();
     submissions.forEach(writer::check);
     List<Withdrawal> created = new ArrayList<>();
@@ -249,8 +300,8 @@ public final class PinService {
     }
   }
 
-  /// Writes the new requests before it changes existing ones, because the former are undone
-  /// without a trace.
+  /// Writes the new requests before it changes existing ones, because the former are undone without
+  /// a trace.
   ///
   /// @param created receives the requests that may have been created
   /// @param reversals receives the commands that undo the changes of existing requests
@@ -283,6 +334,7 @@ public final class PinService {
       if (granted < adding.size()) {
         throw pinQuotaExceeded(owner);
       }
+      reservations.convert();
       created.addAll(undo);
       Outcome[] outcomes = new Outcome[submissions.size()];
       for (List<Integer> positions : List.of(adding, changing)) {
@@ -435,7 +487,9 @@ public final class PinService {
     List<Operation> operations =
         submissions.stream().map(Submission::operation).filter(Objects::nonNull).toList();
     Iterator<@Nullable Outcome> before = store.outcomesOf(operations).iterator();
-    Outcome exceeded = new Outcome.Refused(owner.pinQuotaExceeded(quotas.used(owner.number())));
+    Outcome exceeded =
+        new Outcome.Refused(
+            owner.pinQuotaExceeded(quotas.used(owner.number()), reservations.of(owner.number())));
     List<Outcome> outcomes = new ArrayList<>(submissions.size());
     for (Submission submission : submissions) {
       Outcome first = submission.operation() == null ? null : before.next();
@@ -739,11 +793,10 @@ public final class PinService {
           old,
           fitting ->
               writer.apply(fitting).stream()
-                  .map(
-                      outcome ->
-                          outcome instanceof Outcome.Done done && !done.repeated()
-                              ? finish(owner, old, done)
-                              : outcome)
+                  .map(outcome ->
+                      outcome instanceof Outcome.Done done && !done.repeated()
+                          ? finish(owner, old, done)
+                          : outcome)
                   .toList());
     }
 
@@ -760,7 +813,7 @@ public final class PinService {
   ///
   /// @param requests of the owner, as they were read
   /// @return an outcome for each, in their order; refused as `version_conflict` if it has changed
-  ///     or gone since
+  ///   or gone since
   public List<Outcome> change(Owner owner, List<PinRequest> requests, SpecEdit edit) {
     return changeAll(owner, requests, edit, null);
   }
@@ -815,7 +868,7 @@ public final class PinService {
   /// is removed together with its shards, which cannot be unpinned by their CIDs.
   ///
   /// @return an outcome for each, in their order; refused as `not_pinned` if there is no such
-  ///     request
+  ///   request
   /// @throws ProblemException `owner_suspended`
   public List<Outcome> release(Owner owner, List<Withdrawal> withdrawals) {
     owner.checkMayWrite();
@@ -849,11 +902,10 @@ public final class PinService {
     return writer.apply(
         pin.requests().stream()
             .filter(ref -> !ref.id().isBlockSize())
-            .map(
-                ref ->
-                    Submission.of(
-                        new Command.Release(
-                            pin.cid(), ref.owner(), ref.id(), peers.allocator(), null, null)))
+            .map(ref ->
+                Submission.of(
+                    new Command.Release(
+                        pin.cid(), ref.owner(), ref.id(), peers.allocator(), null, null)))
             .toList());
   }
 
@@ -869,16 +921,15 @@ public final class PinService {
     List<Outcome> outcomes =
         writer.apply(
             due.stream()
-                .map(
-                    request ->
-                        Submission.of(
-                            new Command.Release(
-                                request.cid(),
-                                request.owner(),
-                                request.id(),
-                                peers.allocator(),
-                                null,
-                                now)))
+                .map(request ->
+                    Submission.of(
+                        new Command.Release(
+                            request.cid(),
+                            request.owner(),
+                            request.id(),
+                            peers.allocator(),
+                            null,
+                            now)))
                 .toList());
     return (int) outcomes.stream().filter(Outcome.Done.class::isInstance).count();
   }

@@ -12,9 +12,9 @@ import dev.pinfold.pins.names.NameRecords;
 import dev.pinfold.pins.quotas.ByteLimits;
 import dev.pinfold.pins.quotas.FetchLimits;
 import dev.pinfold.pins.quotas.Quotas;
+import dev.pinfold.pins.quotas.Reservations;
 import dev.pinfold.pins.quotas.RootMeasurements;
 import dev.pinfold.pins.quotas.SizeDisputes;
-import dev.pinfold.pins.quotas.UploadReservations;
 import dev.pinfold.pins.reconcile.Reconciler;
 import dev.pinfold.pins.requests.PresetRequests;
 import dev.pinfold.pins.requests.RequestIds;
@@ -49,7 +49,7 @@ public record Services(
     Peers peers,
     OwnerClasses classes,
     ClassAlerts classAlerts,
-    UploadReservations uploadReservations,
+    Reservations reservations,
     ByteQuotas byteQuotas,
     QuotaFailures quotaFailures,
     QuotaEvents quotaEvents,
@@ -112,8 +112,8 @@ public record Services(
             new NameRecords(registry),
             clock);
     writer.listen(retentions::pinChanged);
-    UploadReservations uploads = new UploadReservations(registry);
-    ByteLimits limits = new ByteLimits(registry, store, clock);
+    Reservations uploads = new Reservations(registry, clock);
+    ByteLimits limits = new ByteLimits(registry, store, uploads, clock);
     QuotaEvents quotaEvents = new QuotaEvents();
     QuotaFailures quotaFailures = new QuotaFailures(registry, clock);
     ByteQuotas byteQuotas =
@@ -127,6 +127,7 @@ public record Services(
             specs,
             classes,
             new Quotas(store, uploads),
+            uploads,
             byteQuotas,
             quotaEvents,
             retentions,

@@ -12,7 +12,7 @@ import dev.pinfold.pins.Outcome;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.Submission;
 import dev.pinfold.pins.quotas.Quotas;
-import dev.pinfold.pins.quotas.UploadReservations;
+import dev.pinfold.pins.quotas.Reservations;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -124,7 +124,7 @@ class QuotasTest {
               @Override
               public void close() {}
             },
-            new UploadReservations(stage.registry));
+            new Reservations(stage.registry, stage.clock));
     try (ExecutorService threads = Executors.newCachedThreadPool()) {
       Future<Integer> slow = threads.submit(() -> quotas.reserve(1, 5, 9));
       reading.join();

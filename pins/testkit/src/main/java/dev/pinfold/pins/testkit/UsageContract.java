@@ -23,6 +23,7 @@ import dev.pinfold.pins.Outcome;
 import dev.pinfold.pins.PinImage;
 import dev.pinfold.pins.ReadCache;
 import dev.pinfold.pins.RequestQuery;
+import dev.pinfold.pins.quotas.Reservations;
 import dev.pinfold.pins.records.RecordKind;
 import dev.pinfold.pins.rules.OverQuota;
 import dev.pinfold.pins.rules.SizeRules;
@@ -317,6 +318,25 @@ abstract class UsageContract extends ContractSection {
     assertEquals(PinStatus.PINNED, request(other).status());
     assertEquals(List.of(new Usage(1, 0), new Usage(1, 300)), List.of(usage(alice), usage(bob)));
     assertEquals(List.of(id), failed(alice));
+  }
+
+  @Test
+  void fetch_besideAReservation_usesOnlyTheRestOfTheQuota() {
+    limit(alice, 100);
+    assertTrue(services.pins().reserveUpload(alice, "upload", 70, 1));
+    RequestId tooLarge = wanted(alice, A);
+    assertEquals(30, services.work().bytesMax(pin(A)));
+    pinned(A, 31);
+    assertEquals(PinStatus.FAILED, request(tooLarge).status());
+    RequestId fitting = wanted(alice, B);
+    pinned(B, 30);
+    assertEquals(PinStatus.PINNED, request(fitting).status());
+
+    try (Reservations.Hold hold = services.reservations().open(alice.number(), "upload", 70)) {
+      hold.spend(() -> services.pins().wantAll(alice, List.of(measured(C, ONE, 70))));
+      assertEquals(List.of(), services.reservations().of(alice.number()));
+    }
+    assertEquals(100, usage(alice).bytes());
   }
 
   @Test

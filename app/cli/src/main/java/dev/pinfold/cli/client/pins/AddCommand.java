@@ -141,7 +141,7 @@ public final class AddCommand implements Callable<Integer> {
 
   private JsonNode upload(ApiClient admin, Path path, Duration resuming) throws IOException {
     String file = Objects.toString(path.toAbsolutePath().normalize().getFileName(), "root");
-    UploadForm form = new UploadForm(path, file, hidden);
+    UploadForm form = new UploadForm(path, file, hidden, TusClient.credential(admin));
     if (!form.skipped().isEmpty()) {
       int more = form.skipped().size() - SKIPPED_SHOWN;
       common

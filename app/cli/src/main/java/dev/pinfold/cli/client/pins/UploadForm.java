@@ -2,6 +2,7 @@ package dev.pinfold.cli.client.pins;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.pinfold.base.Sha256;
 import dev.pinfold.cli.client.ApiClient;
 import dev.pinfold.cli.client.TusClient;
 import java.io.ByteArrayInputStream;
@@ -14,6 +15,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
@@ -54,7 +56,12 @@ final class UploadForm implements TusClient.Form {
     }
   }
 
-  private final String boundary = UUID.randomUUID().toString();
+  /// @param content the target of a symbolic link, or an empty string
+  private record Entry(String name, String type, String content, @Nullable ListedFile file) {}
+
+  private final List<Entry> entries = new ArrayList<>();
+  private final String resumeKey;
+  private final String boundary;
   private final List<Part> parts = new ArrayList<>();
   private final List<String> skipped = new ArrayList<>();
   private final long length;
@@ -63,8 +70,18 @@ final class UploadForm implements TusClient.Form {
   /// Lists the content of `root`. Symbolic links inside a directory are uploaded as links.
   ///
   /// @param hidden whether to include entries whose names start with a dot
-  UploadForm(Path root, String name, boolean hidden) throws IOException {
+  /// @param credential keeps others from computing the boundary and the resume key
+  UploadForm(Path root, String name, boolean hidden, String credential) throws IOException {
     add(root.toRealPath(), name, hidden);
+    byte[] key = Sha256.of(credential);
+    for (Entry entry : entries) {
+      key = Sha256.of(HexFormat.of().formatHex(key) + entry);
+    }
+    this.resumeKey = HexFormat.of().formatHex(key);
+    this.boundary = UUID.nameUUIDFromBytes(key).toString();
+    for (Entry entry : entries) {
+      parts.add(new Part(head(entry.name(), entry.type(), entry.content()), entry.file()));
+    }
     parts.add(new Part(("\r\n--" + boundary + "--\r\n").getBytes(UTF_8), null));
     this.length = parts.stream().mapToLong(Part::length).sum();
   }
@@ -74,12 +91,12 @@ final class UploadForm implements TusClient.Form {
         Files.readAttributes(path, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
     if (attributes.isSymbolicLink()) {
       String target = text(Files.readSymbolicLink(path), path);
-      parts.add(new Part(head(name, "application/symlink", target), null));
+      entries.add(new Entry(name, "application/symlink", target, null));
     } else if (attributes.isRegularFile()) {
-      parts.add(
-          new Part(head(name, "application/octet-stream", ""), new ListedFile(path, attributes)));
+      entries.add(
+          new Entry(name, "application/octet-stream", "", new ListedFile(path, attributes)));
     } else if (attributes.isDirectory()) {
-      parts.add(new Part(head(name, "application/x-directory", ""), null));
+      entries.add(new Entry(name, "application/x-directory", "", null));
       List<Path> children;
       try (Stream<Path> listed = Files.list(path)) {
         children = listed.sorted().toList();
@@ -127,6 +144,11 @@ final class UploadForm implements TusClient.Form {
   @Override
   public String contentType() {
     return "multipart/form-data; boundary=" + boundary;
+  }
+
+  @Override
+  public String resumeKey() {
+    return resumeKey;
   }
 
   /// Returns the length of the body, if no file changes.

@@ -27,7 +27,7 @@ class UploadFormTest {
     Files.writeString(directory.resolve("a"), "first");
     Files.writeString(directory.resolve("b"), "");
     Files.writeString(directory.resolve("c"), "last");
-    return new UploadForm(directory, "site", false);
+    return new UploadForm(directory, "site", false, "");
   }
 
   @Test
@@ -65,7 +65,8 @@ class UploadFormTest {
     ProcessBuilder touch = new ProcessBuilder("sh", "-c", "touch \"$(printf 'caf\\351')\"");
     assertEquals(0, touch.directory(folder.toFile()).start().waitFor());
 
-    IOException failure = assertThrows(IOException.class, () -> new UploadForm(folder, "f", false));
+    IOException failure =
+        assertThrows(IOException.class, () -> new UploadForm(folder, "f", false, ""));
 
     assertTrue(failure.getMessage().matches(".*/caf.: .* not UTF-8.*"), failure::getMessage);
   }
@@ -76,7 +77,7 @@ class UploadFormTest {
     Files.createFile(folder.resolve(".env"));
 
     assertEquals(
-        List.of("f/.env", "f/a/.well-known"), new UploadForm(folder, "f", false).skipped());
-    assertEquals(List.of(), new UploadForm(folder, "f", true).skipped());
+        List.of("f/.env", "f/a/.well-known"), new UploadForm(folder, "f", false, "").skipped());
+    assertEquals(List.of(), new UploadForm(folder, "f", true, "").skipped());
   }
 }
