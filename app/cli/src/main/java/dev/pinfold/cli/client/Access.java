@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
@@ -16,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// @param base the base URL
 /// @param authorization the `Authorization` header, or null
 /// @param tls the TLS trust settings, or null for Java's default
-/// @param silence the read timeout, or zero for none
+/// @param readTimeout supplies the read timeout of each request, or zero for none
 /// @param profile the name of the profile that supplied the address, or empty
 /// @param staleness the maximum staleness of follower reads as the user entered it, or null
 record Access(
@@ -24,7 +25,7 @@ record Access(
     URI base,
     @Nullable String authorization,
     @Nullable SSLContext tls,
-    Duration silence,
+    Supplier<Duration> readTimeout,
     String profile,
     @Nullable String staleness) {
 
@@ -40,7 +41,7 @@ record Access(
   Response send(HttpEndpoint endpoint, Request request) throws IOException {
     return endpoint.send(
         request.with("Authorization", authorization).with("Max-Staleness", staleness),
-        Deadline.idle(silence));
+        Deadline.idle(readTimeout.get()));
   }
 
   /// Whether the health check succeeds promptly. A connection is not enough, because a stalled
@@ -78,6 +79,6 @@ record Access(
 
   /// Creates an endpoint without credentials.
   static Access of(Api api, URI base) {
-    return new Access(api, base, null, null, Duration.ZERO, "", null);
+    return new Access(api, base, null, null, () -> Duration.ZERO, "", null);
   }
 }

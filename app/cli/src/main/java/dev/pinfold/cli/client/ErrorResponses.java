@@ -141,7 +141,8 @@ final class ErrorResponses {
   /// Returns the title of the server's OpenAPI document, or null if it has none.
   private @Nullable String title() {
     try (HttpEndpoint endpoint = access.endpoint()) {
-      Response in = endpoint.send(new Request("GET", DESCRIPTION), Deadline.idle(access.silence()));
+      Response in =
+          endpoint.send(new Request("GET", DESCRIPTION), Deadline.idle(access.readTimeout().get()));
       Matcher title = TITLE.matcher(new String(in.readNBytes(BYTES_MAX), StandardCharsets.UTF_8));
       return in.status() == 200 && title.find() ? title.group(1) : null;
     } catch (IOException _) {

@@ -126,10 +126,12 @@ public final class ServerOptions {
   @Spec(Spec.Target.MIXEE)
   CommandSpec command = CommandSpec.create();
 
+  private final WaitTimeout waitTimeout = new WaitTimeout();
+
   /// The server selected for an API.
   ///
   /// @param profile the profile that supplied the address and its credentials, or null if an option
-  ///     or environment variable did
+  ///   or environment variable did
   /// @param name the name of the profile
   private record Choice(String address, @Nullable ClientProfile profile, String name) {}
 
@@ -186,9 +188,18 @@ public final class ServerOptions {
             Address.typed(endpoint.localUrl(), Api.ADMIN.port()).uri(),
             token == null ? null : "Bearer " + token,
             tls,
-            Duration.ofSeconds(silenceSeconds),
+            this::readTimeout,
             "",
             null));
+  }
+
+  /// Returns the timer that limits the requests of all clients of this command.
+  public WaitTimeout waitTimeout() {
+    return waitTimeout;
+  }
+
+  private Duration readTimeout() {
+    return waitTimeout.readTimeout(Duration.ofSeconds(silenceSeconds));
   }
 
   /// Rejects a server that would receive credentials without TLS, unless the user allows that.
@@ -323,7 +334,7 @@ public final class ServerOptions {
               uri,
               authorization == null && named != null ? basic(named) : authorization,
               tls,
-              Duration.ofSeconds(silenceSeconds),
+              this::readTimeout,
               choice.name(),
               staleness));
     }

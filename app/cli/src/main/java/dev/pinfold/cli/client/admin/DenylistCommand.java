@@ -174,7 +174,9 @@ public final class DenylistCommand {
         pins += removed.path("pins").asLong();
         requests += removed.path("requests").asLong();
       }
-      int remaining = awaitUnpins(admin, output, cids, timeout);
+      server.waitTimeout().start(timeout);
+      int remaining = awaitUnpins(admin, output, cids);
+      server.waitTimeout().stop();
       SortedMap<String, JsonNode> containing = new TreeMap<>();
       int unclean = deleteBlocks(admin, output, containing);
       containing.values().forEach(pin -> printContaining(pin, output));
@@ -246,15 +248,13 @@ public final class DenylistCommand {
     }
 
     /// Waits until each pin is gone or its peers cannot unpin it. Returns the number that remain.
-    private static int awaitUnpins(
-        ApiClient admin, Output output, List<String> cids, Duration timeout)
+    private int awaitUnpins(ApiClient admin, Output output, List<String> cids)
         throws InterruptedException {
-      long start = System.nanoTime();
       int remaining = 0;
       for (String cid : cids) {
         JsonNode peers = peers(admin, cid);
         while (peers.valueStream().anyMatch(peer -> !peer.hasNonNull("error"))
-            && Duration.ofNanos(System.nanoTime() - start).compareTo(timeout) < 0) {
+            && !server.waitTimeout().hasExpired()) {
           Thread.sleep(POLL);
           peers = peers(admin, cid);
         }

@@ -30,8 +30,14 @@ final class PeerDrainCommand extends PeerModeCommands.OnPeers {
   @Mixin WaitOptions waiting = new WaitOptions();
 
   @Override
+  public Integer call() throws InterruptedException {
+    waiting.start(common, server);
+    return super.call();
+  }
+
+  @Override
   ExitCode run(Targets targets) throws InterruptedException {
-    boolean wait = waiting.isRequested(common);
+    boolean wait = waiting.isRequested();
     // Otherwise the first drain would copy to the other peers.
     for (String id : targets.ids().subList(1, targets.ids().size())) {
       if (!waiting.get(targets.admin(), Targets.path(id)).has("drain")) {
@@ -65,10 +71,8 @@ final class PeerDrainCommand extends PeerModeCommands.OnPeers {
           left += drain.path("replicas_left").asLong();
           drain
               .path("obstacles")
-              .forEach(
-                  each ->
-                      reasons.add(
-                          targets.names().shown(id) + ": " + PeerRepairCommand.describe(each)));
+              .forEach(each ->
+                  reasons.add(targets.names().shown(id) + ": " + PeerRepairCommand.describe(each)));
         }
         waiting.report(reasons, progress, output);
         progress.at(total - left, total - left, total);

@@ -61,7 +61,8 @@ final class PeerRebalanceCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException {
-    boolean wait = waiting.isRequested(common);
+    waiting.start(common, server);
+    boolean wait = waiting.isRequested();
     if (Stream.of(dryRun, status, stop, continuous || rate != null).filter(given -> given).count()
             > 1
         || (wait && (dryRun || stop))) {

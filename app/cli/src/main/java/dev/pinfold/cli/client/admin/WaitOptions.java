@@ -5,6 +5,8 @@ import dev.pinfold.base.DurationText;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.cli.client.ApiClient;
+import dev.pinfold.cli.client.ServerOptions;
+import dev.pinfold.cli.client.WaitTimeout;
 import dev.pinfold.cli.command.CommonOptions;
 import dev.pinfold.cli.command.Output;
 import dev.pinfold.cli.command.Progress;
@@ -34,33 +36,33 @@ final class WaitOptions {
       description = "Wait at most this long, and then exit with 1. The work continues.")
   @Nullable String timeout;
 
-  private final long start = System.nanoTime();
-  private @Nullable Duration limit;
+  private WaitTimeout timer = new WaitTimeout();
   private Set<String> reported = Set.of();
 
-  /// Validates the options, and returns whether to wait.
-  boolean isRequested(CommonOptions common) {
+  /// Validates the options and starts the timer. Call it before the first request.
+  void start(CommonOptions common, ServerOptions server) {
+    timer = server.waitTimeout();
     if (timeout != null) {
-      limit = DurationText.parse(timeout);
+      Duration limit = DurationText.parse(timeout);
       if (limit == null) {
         throw common.usage("--wait-timeout must be a duration, such as 90s or 2h");
       }
+      timer.start(limit);
     }
-    return wait || limit != null;
+  }
+
+  boolean isRequested() {
+    return wait || timeout != null;
   }
 
   /// Sleeps until the next poll, and returns false after the timeout.
   boolean pause(Output output) throws InterruptedException {
-    if (isOver()) {
+    if (timer.hasExpired()) {
       output.note("timed out; the server continues the work");
       return false;
     }
     Thread.sleep(INTERVAL);
     return true;
-  }
-
-  private boolean isOver() {
-    return limit != null && Duration.ofNanos(System.nanoTime() - start).compareTo(limit) > 0;
   }
 
   JsonNode get(ApiClient admin, String path) throws InterruptedException {
@@ -72,7 +74,7 @@ final class WaitOptions {
         Problem.Kind kind = e.problem().kind();
         if ((kind != Problem.Kind.UNAVAILABLE && kind != Problem.Kind.BUSY)
             || System.nanoTime() - first > OUTAGE_MAX.toNanos()
-            || isOver()) {
+            || timer.hasExpired()) {
           throw e;
         }
         Thread.sleep(INTERVAL);

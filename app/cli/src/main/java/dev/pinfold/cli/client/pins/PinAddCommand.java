@@ -128,6 +128,7 @@ final class PinAddCommand implements Callable<Integer> {
     if (owner != null || !tracking.fields().isEmpty()) {
       throw common.usage("--owner, --interval and --keep need --track");
     }
+    waiting.start(common, server);
     ApiClient cluster = server.cluster();
     Map<String, @Nullable Object> options = options(cluster);
     ExitCode code = ExitCode.DONE;

@@ -28,6 +28,7 @@ final class PinRemoveCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException {
+    waiting.start(common, server);
     ApiClient cluster = server.cluster();
     ExitCode code = ExitCode.DONE;
     for (String cid : cids) {

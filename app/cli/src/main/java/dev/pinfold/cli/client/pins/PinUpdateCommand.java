@@ -61,6 +61,7 @@ final class PinUpdateCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException {
+    waiting.start(common, server);
     ApiClient cluster = server.cluster();
     String from = PinArguments.cid(old, server);
     String to = PinArguments.cidOrPath(updated, server);

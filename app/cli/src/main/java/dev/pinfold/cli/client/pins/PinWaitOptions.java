@@ -4,6 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.cli.client.ApiClient;
 import dev.pinfold.cli.client.PinPaths;
+import dev.pinfold.cli.client.ServerOptions;
+import dev.pinfold.cli.client.WaitTimeout;
 import dev.pinfold.cli.command.CommonOptions;
 import dev.pinfold.cli.command.ExitCode;
 import dev.pinfold.model.GoDuration;
@@ -42,6 +44,19 @@ final class PinWaitOptions {
       hidden = true)
   boolean noStatus;
 
+  private WaitTimeout timer = new WaitTimeout();
+  private @Nullable Duration limit;
+
+  /// Validates the options and starts the timer. Call it before the first request.
+  void start(CommonOptions common, ServerOptions server) {
+    if (wait) {
+      Duration given = timeout(common);
+      limit = given.isZero() ? null : given;
+      timer = server.waitTimeout();
+      timer.start(limit);
+    }
+  }
+
   /// Prints a pin that was changed.
   ///
   /// @param pin the server's response, or null if it was empty
@@ -56,7 +71,10 @@ final class PinWaitOptions {
     PinPrinter printer = new PinPrinter(common.output());
     String cid = pin.path("cid").asText();
     if (wait) {
-      return until(cluster, cid, printer, common, wanted, code);
+      ExitCode result = until(cluster, cid, printer, common, wanted, code);
+      // Each CID has the whole timeout.
+      timer.start(limit);
+      return result;
     }
     JsonNode info =
         common.speaksClusterCtl() && !noStatus ? cluster.ask("GET", PinPaths.of(cid), null) : null;
@@ -76,9 +94,7 @@ final class PinWaitOptions {
       String wanted,
       ExitCode code)
       throws InterruptedException {
-    Duration longest = timeout(common);
     common.interruption().watch();
-    long start = System.nanoTime();
     Set<String> reported = new HashSet<>();
     while (true) {
       JsonNode info;
@@ -107,8 +123,7 @@ final class PinWaitOptions {
         }
       }
       String obstacle = obstacle(statuses, wanted);
-      boolean late = !longest.isZero() && System.nanoTime() - start > longest.toNanos();
-      if (done || failed || late || obstacle != null) {
+      if (done || failed || timer.hasExpired() || obstacle != null) {
         printer.info(info);
         if (obstacle != null) {
           common.output().note(cid + " " + obstacle);
