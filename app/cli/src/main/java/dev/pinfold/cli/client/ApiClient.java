@@ -3,6 +3,7 @@ package dev.pinfold.cli.client;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import dev.pinfold.base.Backoff;
 import dev.pinfold.base.PathSegment;
 import dev.pinfold.base.ProblemException;
@@ -23,6 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A client for one API of a server. Error responses become problems with the server's message.
@@ -71,8 +73,40 @@ public final class ApiClient {
   /// Sends a request and returns its JSON response, or null if the response is empty.
   public @Nullable JsonNode ask(String method, String path, @Nullable String body) {
     JsonNode[] only = new JsonNode[1];
-    send(method, path, body, Long.MAX_VALUE, value -> only[0] = value);
+    stream(method, path, body, Long.MAX_VALUE, value -> only[0] = value);
     return only[0];
+  }
+
+  /// Returns the JSON document at a path.
+  public JsonNode get(String path) {
+    return send("GET", path, null);
+  }
+
+  /// Sends a request whose response must be a JSON document.
+  ///
+  /// @param body a value for [Json#text], or null for no body
+  public JsonNode send(String method, String path, @Nullable Object body) {
+    JsonNode response = ask(method, path, body == null ? null : Json.text(body));
+    if (response == null) {
+      throw new ProblemException(new ErrorResponses(access).otherApi());
+    }
+    return response;
+  }
+
+  /// Returns the elements of a list that is paged with `cursor` and `next`. Each page is requested
+  /// when the stream reaches it.
+  ///
+  /// @param path the path of the first page, with a query
+  /// @param field the name of the array in each page
+  public Stream<JsonNode> pages(String path, String field) {
+    return Stream.iterate(
+            get(path),
+            page -> !page.isMissingNode(),
+            page ->
+                page.hasNonNull("next")
+                    ? get(path + "&cursor=" + encode(page.path("next").asText()))
+                    : MissingNode.getInstance())
+        .flatMap(page -> page.path(field).valueStream());
   }
 
   /// Sends a request and streams the JSON documents of its response.
@@ -82,15 +116,15 @@ public final class ApiClient {
 
   /// Sends a request with a body, and streams the JSON documents of its response.
   public void lines(String method, String path, String body, Consumer<JsonNode> each) {
-    send(method, path, body, Long.MAX_VALUE, each);
+    stream(method, path, body, Long.MAX_VALUE, each);
   }
 
   /// Streams at most `max` JSON documents of the response.
   public void lines(String method, String path, long max, Consumer<JsonNode> each) {
-    send(method, path, null, max, each);
+    stream(method, path, null, max, each);
   }
 
-  private void send(
+  private void stream(
       String method, String path, @Nullable String body, long max, Consumer<JsonNode> each) {
     try (InputStream in = open(method, path, body)) {
       read(in, max, each);
@@ -235,18 +269,17 @@ public final class ApiClient {
 
     static Watch of(Interruption interruption, HttpEndpoint endpoint) {
       return new Watch(
-          Thread.startVirtualThread(
-              () -> {
-                try {
-                  boolean requested = false;
-                  while (!requested) {
-                    requested = interruption.await(LOOK);
-                  }
-                  endpoint.close();
-                } catch (InterruptedException _) {
-                  // The exchange is over.
-                }
-              }));
+          Thread.startVirtualThread(() -> {
+            try {
+              boolean requested = false;
+              while (!requested) {
+                requested = interruption.await(LOOK);
+              }
+              endpoint.close();
+            } catch (InterruptedException _) {
+              // The exchange is over.
+            }
+          }));
     }
 
     @Override

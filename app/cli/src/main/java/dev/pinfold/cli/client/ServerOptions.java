@@ -160,11 +160,12 @@ public final class ServerOptions {
   public ApiClient admin() {
     requireOwnOptions(Api.ADMIN, Api.CLUSTER);
     Choice choice = choose(Api.ADMIN);
-    String token =
-        TokenFile.read(
-            file(
-                "--token-file", "PINFOLD_TOKEN_FILE", tokenFile, choice, ClientProfile::tokenFile));
+    String token = TokenFile.read(tokenFile(choice));
     return client(Api.ADMIN, choice, token == null ? null : "Bearer " + token);
+  }
+
+  private @Nullable Path tokenFile(Choice choice) {
+    return file("--token-file", "PINFOLD_TOKEN_FILE", tokenFile, choice, ClientProfile::tokenFile);
   }
 
   /// Returns a client for the server that a configuration describes, unless `--admin` or
@@ -212,34 +213,72 @@ public final class ServerOptions {
     return choose(Api.ADMIN).address();
   }
 
+  /// Whether a command that can use either API should try the admin API. It should if that API's
+  /// address or token comes from a source of higher precedence than any setting of the other API.
+  public boolean prefersAdmin() {
+    return !isGiven(Api.CLUSTER.option())
+        && precedence(Api.ADMIN) > precedence(Api.CLUSTER)
+        && conflict(Api.ADMIN, Api.CLUSTER) == null
+        && (tokenFile(choose(Api.ADMIN)) != null || conflict(Api.CLUSTER, Api.ADMIN) != null);
+  }
+
+  /// Ranks the source of an API's address or credentials: 3 for an option, 2 for the environment, 1
+  /// for a profile and 0 for none.
+  private int precedence(Api api) {
+    if (isGiven(api.option()) || api.credentialOptions().stream().anyMatch(this::isGiven)) {
+      return 3;
+    }
+    if (profile == null && (variable(api.variable()) != null || hasCredentialVariable(api))) {
+      return 2;
+    }
+    ClientProfile known = fromProfile(api).profile();
+    return known != null
+            && (api == Api.ADMIN
+                ? known.admin() != null || known.tokenFile() != null
+                : known.host() != null || known.credentialsFile() != null)
+        ? 1
+        : 0;
+  }
+
+  private boolean hasCredentialVariable(Api api) {
+    return api.credentialVariables().stream().anyMatch(name -> variable(name) != null);
+  }
+
   /// Rejects an address or credential that applies only to the other API. The command would
   /// otherwise act on the default server, or as another owner.
   private void requireOwnOptions(Api used, Api other) {
+    String conflict = conflict(used, other);
+    if (conflict != null) {
+      throw new ParameterException(command.commandLine(), conflict);
+    }
+  }
+
+  /// Describes the setting of the other API that the command would ignore, or returns null.
+  private @Nullable String conflict(Api used, Api other) {
     if (isGiven(used.option())) {
-      return;
+      return null;
     }
     boolean selected = profile == null && variable(used.variable()) != null;
     if ((isGiven(other.option()) || !selected)
         && !choose(other).address().equals(fromProfile(other).address())) {
       String source = isGiven(other.option()) ? other.option() : other.variable();
-      throw unused(used, source, used.option());
+      return unused(used, source, used.option());
     }
     if (!selected
         && used.credentialOptions().stream().noneMatch(this::isGiven)
-        && used.credentialVariables().stream().allMatch(name -> variable(name) == null)) {
+        && !hasCredentialVariable(used)) {
       for (String option : other.credentialOptions()) {
         if (isGiven(option)) {
-          throw unused(used, option, used.credentialOptions().getFirst());
+          return unused(used, option, used.credentialOptions().getFirst());
         }
       }
     }
+    return null;
   }
 
-  private ParameterException unused(Api used, String given, String needed) {
-    return new ParameterException(
-        command.commandLine(),
-        "this command uses %s, to which %s does not apply; pass %s"
-            .formatted(used.words(), given, needed));
+  private static String unused(Api used, String given, String needed) {
+    return "this command uses %s, to which %s does not apply; pass %s"
+        .formatted(used.words(), given, needed);
   }
 
   private Choice choose(Api api) {

@@ -18,6 +18,7 @@ public final class ArgumentOrder {
           "--enc",
           "--host",
           "--admin",
+          "--server",
           "--basic-auth",
           "--credentials-file",
           "--token-file",

@@ -28,15 +28,16 @@ final class LabelOptions {
 
   /// Builds a query string from these filters and one additional parameter.
   String query(String name, String value) {
-    Map<String, @Nullable Object> parameters = new LinkedHashMap<>();
+    Map<String, @Nullable Object> parameters = parameters();
     parameters.put(name, value);
-    addTo(parameters);
     return PinPaths.query(parameters);
   }
 
-  /// Adds these filters to query parameters.
-  void addTo(Map<String, @Nullable Object> parameters) {
+  /// Returns these filters as query parameters, to which more can be added.
+  Map<String, @Nullable Object> parameters() {
+    Map<String, @Nullable Object> parameters = new LinkedHashMap<>();
     parameters.put("tag", tags);
     parameters.put("priority", priority);
+    return parameters;
   }
 }

@@ -31,6 +31,7 @@ import picocli.CommandLine.Parameters;
       "  pinfold pin add -r 2 --expire-in 72h CID1 CID2",
       "  pinfold pin add --tag backup --tag 2026 --priority high CID",
       "  pinfold pin add --wait CID",
+      "  pinfold pin add --server https://pins.example.org --token-file alice.token CID",
       "  pinfold pin add --track --keep 3 /ipns/example.org"
     })
 final class PinAddCommand implements Callable<Integer> {
@@ -129,6 +130,10 @@ final class PinAddCommand implements Callable<Integer> {
       throw common.usage("--owner, --interval and --keep need --track");
     }
     waiting.start(common, server);
+    OwnerRequests own = OwnerRequests.connect(server);
+    if (own != null) {
+      return addAsOwner(own).number();
+    }
     ApiClient cluster = server.cluster();
     Map<String, @Nullable Object> options = options(cluster);
     ExitCode code = ExitCode.DONE;
@@ -138,6 +143,21 @@ final class PinAddCommand implements Callable<Integer> {
       code = waiting.print(cluster, pin, "pinned", common, code);
     }
     return code.number();
+  }
+
+  private ExitCode addAsOwner(OwnerRequests own) throws InterruptedException {
+    if ("direct".equals(checkedMode()) || allocations != null) {
+      throw common.usage("--mode direct and --allocations are not available with an owner's token");
+    }
+    Map<String, @Nullable Object> change = adminOptions();
+    change.put("add_tags", tags);
+    change.put("expire_in", expireIn);
+    change.values().removeIf(Objects::isNull);
+    ExitCode code = ExitCode.DONE;
+    for (String cid : cids) {
+      code = waiting.print(own, own.add(CidText.of(cid), change, storage), common, code);
+    }
+    return code;
   }
 
   private int track() {
@@ -160,21 +180,27 @@ final class PinAddCommand implements Callable<Integer> {
     return ExitCode.DONE.number();
   }
 
-  private Map<String, @Nullable Object> trackedOptions(ApiClient admin) {
+  /// Returns the options that requests and tracked names have in common in the admin API.
+  private Map<String, @Nullable Object> adminOptions() {
     Map<String, @Nullable Object> options = new LinkedHashMap<>();
     options.put("name", name);
     options.put("replication_min", replication == null ? replicationMin : replication);
     options.put("replication_max", replication == null ? replicationMax : replication);
+    options.put("origins", origins == null ? null : List.of(origins.split(",", -1)));
+    options.put("metadata", metadata);
+    options.put("priority", priority);
+    return options;
+  }
+
+  private Map<String, @Nullable Object> trackedOptions(ApiClient admin) {
+    Map<String, @Nullable Object> options = adminOptions();
     if (allocations != null) {
       PeerNames peers = PeerNames.of(admin);
       options.put(
           "user_allocations", List.of(allocations.split(",", -1)).stream().map(peers::id).toList());
     }
-    options.put("origins", origins == null ? null : List.of(origins.split(",", -1)));
-    options.put("metadata", metadata);
     options.put("tags", tags);
     storage.addTo(options);
-    options.put("priority", priority);
     options.values().removeIf(Objects::isNull);
     return options;
   }

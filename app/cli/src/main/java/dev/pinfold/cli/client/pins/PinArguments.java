@@ -41,12 +41,17 @@ final class PinArguments {
     return cids;
   }
 
-  /// Finds the CID of a request. The ID contains its creation millisecond, which narrows the search
-  /// for each owner.
-  private static String requested(RequestId id, ApiClient admin) {
+  /// Returns a filter for the millisecond in which a request was created, which its ID contains.
+  static Map<String, @Nullable Object> createdWith(RequestId id) {
     Map<String, @Nullable Object> query = new LinkedHashMap<>();
     query.put("after", Rfc3339.format(Instant.ofEpochMilli(id.millis() - 1)));
     query.put("before", Rfc3339.format(Instant.ofEpochMilli(id.millis() + 1)));
+    return query;
+  }
+
+  /// Finds the CID of a request of any owner.
+  private static String requested(RequestId id, ApiClient admin) {
+    Map<String, @Nullable Object> query = createdWith(id);
     query.put("limit", 1_000);
     String[] cid = {null};
     OwnerCommand.each(

@@ -8,8 +8,10 @@ import dev.pinfold.cli.command.Column;
 import dev.pinfold.cli.command.CommonOptions;
 import dev.pinfold.cli.command.Table;
 import dev.pinfold.cli.command.Watching;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -74,10 +76,22 @@ final class PinListCommand implements Callable<Integer> {
       long limit = list.max(common);
       return watching.run(common, () -> printByHealth(admin, wanted, limit));
     }
+    long max = list.max(common);
+    OwnerRequests own = OwnerRequests.connect(server);
+    if (own != null) {
+      if (!List.of("pin", "all").contains(filter)) {
+        throw common.usage("--filter is not available with an owner's token");
+      }
+      PinPrinter printer = new PinPrinter(common.output());
+      return watching.run(common, () -> printer.requests(requests(own).limit(max)));
+    }
     ApiClient cluster = server.cluster();
     String one = cid == null ? null : PinArguments.cid(cid, server);
-    long max = list.max(common);
     return watching.run(common, () -> print(cluster, one, max));
+  }
+
+  private Stream<JsonNode> requests(OwnerRequests own) {
+    return cid == null ? own.list(labels.parameters()) : own.require(cid).stream();
   }
 
   /// Prints the first request of each pin. The server lists the requests of a pin consecutively.

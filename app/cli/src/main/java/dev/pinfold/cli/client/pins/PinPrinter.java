@@ -2,11 +2,14 @@ package dev.pinfold.cli.client.pins;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.pinfold.cli.command.Column;
+import dev.pinfold.cli.command.Json;
 import dev.pinfold.cli.command.Output;
+import dev.pinfold.cli.command.SizeText;
 import dev.pinfold.cli.command.Table;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /// Prints pins and their status in human-readable form.
 public final class PinPrinter {
@@ -46,6 +49,59 @@ public final class PinPrinter {
         pin.path("priority").asText(),
         tags(pin),
         metadata(pin));
+  }
+
+  /// Prints an owner's requests as a table.
+  void requests(Stream<JsonNode> requests) {
+    try (Table table =
+        output.table(
+            Column.whole("CID"),
+            Column.whole("STATUS"),
+            Column.text("NAME", NAME_LEAST),
+            Column.whole("REQUEST").wide(),
+            Column.number("SIZE").wide(),
+            Column.whole("CREATED").wide(),
+            Column.whole("EXPIRES").wide(),
+            Column.whole("PRIORITY").wide(),
+            Column.whole("TAGS").wide(),
+            Column.whole("METADATA").wide())) {
+      requests.forEach(request ->
+          table.row(
+              request,
+              request.path("cid").asText(),
+              request.path("status").asText(),
+              request.path("name").asText(),
+              request.path("id").asText(),
+              SizeText.of(request.path("size_bytes")),
+              output.time(request.path("created").asText()),
+              output.time(request.path("expire_at").asText("")),
+              request.path("priority").asText(),
+              tags(request),
+              metadata(request)));
+    }
+  }
+
+  /// Prints an owner's request with its status.
+  void request(JsonNode request) {
+    String cid = request.path("cid").asText();
+    List<String> words = new ArrayList<>(List.of(cid, request.path("status").asText()));
+    add(words, "name ", request.path("name").asText());
+    add(words, "metadata ", metadata(request));
+    labels(words, request);
+    add(words, "expires ", output.time(request.path("expire_at").asText("")));
+    add(words, "error ", request.path("error").asText());
+    output.thing(request, cid, String.join("  ", words));
+  }
+
+  /// Prints an owner's request that has just been removed.
+  void removed(JsonNode request) {
+    String cid = request.path("cid").asText();
+    output.thing(request, cid, cid + "  removed request " + request.path("id").asText());
+  }
+
+  /// Reports that an owner has no request for a CID.
+  void unpinned(String cid) {
+    output.thing(Json.object("cid", cid, "status", "unpinned"), cid, cid + "  is not pinned");
   }
 
   private static String peers(JsonNode pin) {

@@ -29,6 +29,13 @@ final class PinRemoveCommand implements Callable<Integer> {
   @Override
   public Integer call() throws InterruptedException {
     waiting.start(common, server);
+    OwnerRequests own = OwnerRequests.connect(server);
+    if (own != null) {
+      // An owner cannot see a pin without a request, so there is nothing to wait for.
+      PinPrinter printer = new PinPrinter(common.output());
+      cids.forEach(cid -> own.require(cid).forEach(found -> printer.removed(own.remove(found))));
+      return ExitCode.DONE.number();
+    }
     ApiClient cluster = server.cluster();
     ExitCode code = ExitCode.DONE;
     for (String cid : cids) {

@@ -8,8 +8,10 @@ import dev.pinfold.cli.client.ServerOptions;
 import dev.pinfold.cli.command.CommonOptions;
 import dev.pinfold.cli.command.Watching;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -28,7 +30,9 @@ import picocli.CommandLine.Parameters;
       "Statuses: pinned, pinning, pin_queued, pin_error, unpinning, unpin_queued,"
           + " unpin_error, remote. The filters \"error\" and \"queued\" match both the pin and the"
           + " unpin status. Filtering by a pending or failed status is fast because it uses an"
-          + " index."
+          + " index.",
+      "With an owner's token, it shows the status of that owner's requests: queued, pinning,"
+          + " pinned or failed."
     })
 public class PinStatusCommand implements Callable<Integer> {
 
@@ -54,10 +58,32 @@ public class PinStatusCommand implements Callable<Integer> {
     if (!cids.isEmpty() && labels.areGiven()) {
       throw common.usage("CIDs cannot be combined with --tag or --priority");
     }
+    long max = list.max(common);
+    OwnerRequests own = OwnerRequests.connect(server);
+    if (own != null) {
+      return watching.run(common, () -> print(own, max));
+    }
     ApiClient cluster = server.cluster();
     List<String> some = PinArguments.cids(cids, server);
-    long max = list.max(common);
     return watching.run(common, () -> print(cluster, some, max));
+  }
+
+  private void print(OwnerRequests own, long max) {
+    PinPrinter printer = new PinPrinter(common.output());
+    if (cids.isEmpty()) {
+      Map<String, @Nullable Object> query = labels.parameters();
+      // Accept the names of the IPFS Cluster API for the statuses that a request can have.
+      String statuses = filter.replace("pin_", "").replace("error", "failed");
+      query.put("status", statuses.isEmpty() ? null : statuses);
+      own.list(query).limit(max).forEach(printer::request);
+    }
+    for (String cid : cids.stream().limit(max).toList()) {
+      List<JsonNode> requests = own.find(cid);
+      if (requests.isEmpty()) {
+        printer.unpinned(cid);
+      }
+      requests.forEach(printer::request);
+    }
   }
 
   private void print(ApiClient cluster, List<String> some, long max) {

@@ -1,6 +1,7 @@
 package dev.pinfold.cli.client.pins;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.cli.client.ApiClient;
 import dev.pinfold.cli.client.PinPaths;
@@ -8,12 +9,14 @@ import dev.pinfold.cli.client.ServerOptions;
 import dev.pinfold.cli.client.WaitTimeout;
 import dev.pinfold.cli.command.CommonOptions;
 import dev.pinfold.cli.command.ExitCode;
+import dev.pinfold.cli.command.Interruption;
 import dev.pinfold.model.GoDuration;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -71,10 +74,7 @@ final class PinWaitOptions {
     PinPrinter printer = new PinPrinter(common.output());
     String cid = pin.path("cid").asText();
     if (wait) {
-      ExitCode result = until(cluster, cid, printer, common, wanted, code);
-      // Each CID has the whole timeout.
-      timer.start(limit);
-      return result;
+      return until(cluster, cid, printer, common, wanted, code);
     }
     JsonNode info =
         common.speaksClusterCtl() && !noStatus ? cluster.ask("GET", PinPaths.of(cid), null) : null;
@@ -86,6 +86,70 @@ final class PinWaitOptions {
     return code;
   }
 
+  /// Prints an owner's request that was added, with `--wait` after it is pinned or has failed.
+  ///
+  /// @return `code`, or a failure code if waiting failed
+  ExitCode print(OwnerRequests own, JsonNode request, CommonOptions common, ExitCode code)
+      throws InterruptedException {
+    if (!wait) {
+      new PinPrinter(common.output()).request(request);
+      return code;
+    }
+    String cid = request.path("cid").asText();
+    JsonNode current =
+        await(
+            cid,
+            common,
+            () ->
+                own.ofCid(cid).stream()
+                    .filter(each -> each.path("id").equals(request.path("id")))
+                    .findFirst()
+                    .orElse(MissingNode.getInstance()),
+            each -> !List.of("queued", "pinning").contains(each.path("status").asText()));
+    PinPrinter printer = new PinPrinter(common.output());
+    if (current.isMissingNode()) {
+      printer.unpinned(cid);
+    } else {
+      printer.request(current);
+    }
+    String failure =
+        switch (current.path("status").asText()) {
+          case "pinned" -> null;
+          case "failed" -> current.path("error").asText("the request has failed");
+          case "" -> "the request has expired or was removed";
+          default -> "the wait timed out";
+        };
+    if (failure == null) {
+      return code;
+    }
+    common.output().note(cid + " is not pinned: " + failure);
+    return ExitCode.FAILED;
+  }
+
+  /// Polls a status until it is final or the timeout expires, and returns the last one.
+  private JsonNode await(
+      String cid, CommonOptions common, Supplier<JsonNode> poll, Predicate<JsonNode> isFinal)
+      throws InterruptedException {
+    common.interruption().watch();
+    while (true) {
+      JsonNode status;
+      try {
+        status = poll.get();
+      } catch (ProblemException e) {
+        common.output().note(statusUnknown(cid));
+        throw e;
+      }
+      if (isFinal.test(status) || timer.hasExpired()) {
+        // The next CID has the whole timeout again.
+        timer.start(limit);
+        return status;
+      }
+      if (common.interruption().await(EVERY)) {
+        throw new ProblemException(Interruption.problem("interrupted"));
+      }
+    }
+  }
+
   private ExitCode until(
       ApiClient cluster,
       String cid,
@@ -94,50 +158,60 @@ final class PinWaitOptions {
       String wanted,
       ExitCode code)
       throws InterruptedException {
-    common.interruption().watch();
     Set<String> reported = new HashSet<>();
-    while (true) {
-      JsonNode info;
-      try {
-        info = Objects.requireNonNull(cluster.ask("GET", PinPaths.of(cid), null));
-      } catch (ProblemException e) {
-        common.output().note(statusUnknown(cid));
-        throw e;
-      }
-      List<String> statuses = statuses(info);
-      boolean unallocated = wanted.equals("pinned") && statuses.stream().allMatch("remote"::equals);
-      boolean done = !statuses.isEmpty() && !unallocated;
-      boolean failed = false;
-      for (String status : statuses) {
-        // An unavailable peer may recover, so keep waiting.
-        failed |= status.endsWith("_error") && !status.equals("cluster_error");
-        done &= status.equals(wanted) || status.equals("remote") || status.equals("sharded");
-      }
-      if (unallocated || statuses.contains("cluster_error")) {
-        String delay =
-            unallocated
-                ? " is not allocated to any peer yet; see pinfold peer ls"
-                : " waits for an unavailable peer; see pinfold pin status " + cid;
-        if (reported.add(delay)) {
-          common.output().note(cid + delay);
-        }
-      }
-      String obstacle = obstacle(statuses, wanted);
-      if (done || failed || timer.hasExpired() || obstacle != null) {
-        printer.info(info);
-        if (obstacle != null) {
-          common.output().note(cid + " " + obstacle);
-        } else if (!done && !failed) {
-          common
-              .output()
-              .note(cid + " is not " + wanted + " on all of its peers: the wait timed out");
-        }
-        return done ? code : ExitCode.FAILED;
-      }
-      if (common.interruption().await(EVERY)) {
-        return ExitCode.INTERRUPTED;
-      }
+    JsonNode info =
+        await(
+            cid,
+            common,
+            () -> cluster.get(PinPaths.of(cid)),
+            each -> {
+              List<String> statuses = statuses(each);
+              String delay = delay(statuses, wanted, cid);
+              if (delay != null && reported.add(delay)) {
+                common.output().note(cid + " " + delay);
+              }
+              return isDone(statuses, wanted)
+                  || hasFailed(statuses)
+                  || obstacle(statuses, wanted) != null;
+            });
+    printer.info(info);
+    List<String> statuses = statuses(info);
+    if (isDone(statuses, wanted)) {
+      return code;
     }
+    String obstacle = obstacle(statuses, wanted);
+    if (obstacle != null) {
+      common.output().note(cid + " " + obstacle);
+    } else if (!hasFailed(statuses)) {
+      common.output().note(cid + " is not " + wanted + " on all of its peers: the wait timed out");
+    }
+    return ExitCode.FAILED;
+  }
+
+  private static boolean isUnallocated(List<String> statuses, String wanted) {
+    return wanted.equals("pinned") && statuses.stream().allMatch("remote"::equals);
+  }
+
+  private static boolean isDone(List<String> statuses, String wanted) {
+    return !statuses.isEmpty()
+        && !isUnallocated(statuses, wanted)
+        && List.of(wanted, "remote", "sharded").containsAll(statuses);
+  }
+
+  /// An unavailable peer (`cluster_error`) may recover, so it is not a failure.
+  private static boolean hasFailed(List<String> statuses) {
+    return statuses.stream()
+        .anyMatch(status -> status.endsWith("_error") && !status.equals("cluster_error"));
+  }
+
+  /// Returns why the wait may take long, or null.
+  private static @Nullable String delay(List<String> statuses, String wanted, String cid) {
+    if (isUnallocated(statuses, wanted)) {
+      return "is not allocated to any peer yet; see pinfold peer ls";
+    }
+    return statuses.contains("cluster_error")
+        ? "waits for an unavailable peer; see pinfold pin status " + cid
+        : null;
   }
 
   /// Returns the message for a wait that ends because the server does not report the status.

@@ -68,11 +68,10 @@ public final class SearchCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    Map<String, @Nullable Object> query = new LinkedHashMap<>();
+    Map<String, @Nullable Object> query = labels.parameters();
     query.put("q", String.join(" ", words));
     query.put("owner", owner);
     query.put("status", status);
-    labels.addTo(query);
     query.put("meta", Json.text(metadata));
     ApiClient admin = server.admin();
     Output output = common.output();
