@@ -1,13 +1,10 @@
 package dev.pinfold.cli.backup;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.pinfold.cli.client.ServerOptions;
-import dev.pinfold.cli.command.CommonOptions;
+import dev.pinfold.cli.client.ClientCommand;
 import dev.pinfold.cli.command.ExitCode;
 import java.util.Objects;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /// `pinfold backup content start-new`.
@@ -20,16 +17,13 @@ import picocli.CommandLine.Option;
       "  pinfold backup content start-new --yes",
       "Use it after the loss or a change of the destination. If a share is not mounted, mount it instead."
     })
-final class ContentStartNewCommand implements Callable<Integer> {
-
-  @Mixin CommonOptions common = new CommonOptions();
-  @Mixin ServerOptions server = new ServerOptions();
+final class ContentStartNewCommand extends ClientCommand {
 
   @Option(names = "--yes", description = "Confirm that the server stops using the previous backup.")
   boolean yes;
 
   @Override
-  public Integer call() {
+  protected ExitCode run() {
     if (!yes) {
       throw common.usage(
           "the server will stop using the previous backup, and export all pins again; add --yes to"
@@ -40,6 +34,6 @@ final class ContentStartNewCommand implements Callable<Integer> {
             server.admin().ask("POST", ContentStatusCommand.PATH + "/start-new", null));
     String to = status.path("to").asText();
     common.output().thing(status, to, "started a new content backup in " + to);
-    return ExitCode.DONE.number();
+    return ExitCode.DONE;
   }
 }

@@ -3,17 +3,14 @@ package dev.pinfold.cli.backup;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.pinfold.base.DurationText;
 import dev.pinfold.cli.client.ApiClient;
-import dev.pinfold.cli.client.ServerOptions;
-import dev.pinfold.cli.command.CommonOptions;
+import dev.pinfold.cli.client.ClientCommand;
 import dev.pinfold.cli.command.ExitCode;
 import dev.pinfold.cli.command.Output;
 import dev.pinfold.cli.command.SizeText;
 import java.time.Duration;
 import java.util.Objects;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /// `pinfold backup content status`.
@@ -27,11 +24,8 @@ import picocli.CommandLine.Parameters;
       "  pinfold backup content status CID",
       "Exits with 1 if an alert is firing or, with a CID, if there is no intact copy of it."
     })
-final class ContentStatusCommand implements Callable<Integer> {
+final class ContentStatusCommand extends ClientCommand {
   static final String PATH = "/v1/backup/content";
-
-  @Mixin CommonOptions common = new CommonOptions();
-  @Mixin ServerOptions server = new ServerOptions();
 
   @Parameters(
       paramLabel = "CID",
@@ -40,9 +34,9 @@ final class ContentStatusCommand implements Callable<Integer> {
   @Nullable String cid;
 
   @Override
-  public Integer call() {
+  protected ExitCode run() {
     boolean healthy = cid == null ? showBackup() : showPin(cid);
-    return (healthy ? ExitCode.DONE : ExitCode.NOT_FOUND).number();
+    return healthy ? ExitCode.DONE : ExitCode.NOT_FOUND;
   }
 
   static JsonNode ask(ApiClient admin) {

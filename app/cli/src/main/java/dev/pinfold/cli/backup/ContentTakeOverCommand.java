@@ -4,14 +4,11 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.cli.client.ApiClient;
-import dev.pinfold.cli.client.ServerOptions;
-import dev.pinfold.cli.command.CommonOptions;
+import dev.pinfold.cli.client.ClientCommand;
 import dev.pinfold.cli.command.ExitCode;
 import java.time.Duration;
 import java.util.Objects;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /// `pinfold backup content take-over`.
@@ -25,15 +22,12 @@ import picocli.CommandLine.Option;
       "It waits up to a minute for the former owner's lease, and fails if that server is still running.",
       "Import the pins first: content that this server does not pin is deleted after backup.content.keep."
     })
-final class ContentTakeOverCommand implements Callable<Integer> {
+final class ContentTakeOverCommand extends ClientCommand {
 
   private static final Duration RETRY = Duration.ofSeconds(5);
 
   /// The attempts outlast the lease of a server that has just stopped.
   private static final int ATTEMPTS_MAX = 14;
-
-  @Mixin CommonOptions common = new CommonOptions();
-  @Mixin ServerOptions server = new ServerOptions();
 
   @Option(
       names = "--yes",
@@ -41,7 +35,7 @@ final class ContentTakeOverCommand implements Callable<Integer> {
   boolean yes;
 
   @Override
-  public Integer call() throws InterruptedException {
+  protected ExitCode run() throws InterruptedException {
     if (!yes) {
       throw common.usage(
           "content that this server does not pin will be deleted after backup.content.keep;"
@@ -50,7 +44,7 @@ final class ContentTakeOverCommand implements Callable<Integer> {
     JsonNode status = takeOver(server.admin());
     String to = status.path("to").asText();
     common.output().thing(status, to, "this server now owns the content backup in " + to);
-    return ExitCode.DONE.number();
+    return ExitCode.DONE;
   }
 
   private static JsonNode takeOver(ApiClient admin) throws InterruptedException {

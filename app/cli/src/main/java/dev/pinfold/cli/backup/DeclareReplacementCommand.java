@@ -1,13 +1,10 @@
 package dev.pinfold.cli.backup;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.pinfold.cli.client.ServerOptions;
-import dev.pinfold.cli.command.CommonOptions;
+import dev.pinfold.cli.client.ClientCommand;
 import dev.pinfold.cli.command.ExitCode;
 import java.util.Objects;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 
 /// `pinfold backup declare-replacement`.
 @Command(
@@ -19,12 +16,10 @@ import picocli.CommandLine.Mixin;
       "  pinfold backup declare-replacement",
       "Stop the original server first."
     })
-final class DeclareReplacementCommand implements Callable<Integer> {
-  @Mixin CommonOptions common = new CommonOptions();
-  @Mixin ServerOptions server = new ServerOptions();
+final class DeclareReplacementCommand extends ClientCommand {
 
   @Override
-  public Integer call() {
+  protected ExitCode run() {
     JsonNode response =
         Objects.requireNonNull(server.admin().ask("POST", "/v1/backup/declare-replacement", null));
     boolean changed = response.path("was_copy").asBoolean();
@@ -36,6 +31,6 @@ final class DeclareReplacementCommand implements Callable<Integer> {
             changed
                 ? "this server now replaces the original; webhooks and feeds resume"
                 : "this server is not a restored copy; nothing was changed");
-    return ExitCode.DONE.number();
+    return ExitCode.DONE;
   }
 }

@@ -1,13 +1,10 @@
 package dev.pinfold.cli.backup;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.pinfold.cli.client.ServerOptions;
-import dev.pinfold.cli.command.CommonOptions;
+import dev.pinfold.cli.client.ClientCommand;
 import dev.pinfold.cli.command.ExitCode;
 import java.util.Objects;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 
 /// `pinfold backup release-unpins`.
 @Command(
@@ -19,13 +16,10 @@ import picocli.CommandLine.Mixin;
       "  pinfold pin status --filter unpin_queued     list the pending unpins",
       "  pinfold backup release-unpins"
     })
-final class ReleaseCommand implements Callable<Integer> {
-
-  @Mixin CommonOptions common = new CommonOptions();
-  @Mixin ServerOptions server = new ServerOptions();
+final class ReleaseCommand extends ClientCommand {
 
   @Override
-  public Integer call() {
+  protected ExitCode run() {
     JsonNode answer =
         Objects.requireNonNull(server.admin().ask("POST", "/v1/backup/release-unpins", null));
     String waiting = answer.path("unpins_waiting").asText();
@@ -37,6 +31,6 @@ final class ReleaseCommand implements Callable<Integer> {
             answer.path("were_held").asBoolean()
                 ? "unpinning resumed; " + waiting + " unpins were waiting"
                 : "unpinning was not paused");
-    return ExitCode.DONE.number();
+    return ExitCode.DONE;
   }
 }

@@ -11,8 +11,7 @@ import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.cli.client.ApiClient;
-import dev.pinfold.cli.client.ServerOptions;
-import dev.pinfold.cli.command.CommonOptions;
+import dev.pinfold.cli.client.ClientCommand;
 import dev.pinfold.cli.command.ExitCode;
 import dev.pinfold.cli.command.Input;
 import dev.pinfold.cli.command.Json;
@@ -38,7 +37,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -64,13 +62,11 @@ import picocli.CommandLine.Parameters;
       "For a cluster, run it on one member, and then start all members.",
       "If a restore fails or is interrupted, the server does not start; run the command again."
     })
-public final class RestoreCommand implements Callable<Integer> {
+public final class RestoreCommand extends ClientCommand {
 
-  @Mixin CommonOptions common = new CommonOptions();
   @Mixin ArchiveOptions archive = new ArchiveOptions();
   @Mixin MomentOptions when = new MomentOptions();
   @Mixin RoleOptions copy = new RoleOptions();
-  @Mixin ServerOptions server = new ServerOptions();
 
   @Parameters(
       paramLabel = "DIR|FILE",
@@ -109,7 +105,7 @@ public final class RestoreCommand implements Callable<Integer> {
   boolean otherDatabase;
 
   @Override
-  public Integer call() throws IOException {
+  protected ExitCode run() throws IOException {
     if (copy.testCopy && (!pins.isEmpty() || "documents".equals(only))) {
       throw common.usage(
           "--test-copy marks the pin store, and cannot be combined with --pins or --only documents");
@@ -128,7 +124,7 @@ public final class RestoreCommand implements Callable<Integer> {
         && pins.isEmpty()
         && !check) {
       restoreState(place);
-      return ExitCode.DONE.number();
+      return ExitCode.DONE;
     }
     if (place != null && Files.isRegularFile(Path.of(place))) {
       throw common.usage(
@@ -143,16 +139,15 @@ public final class RestoreCommand implements Callable<Integer> {
         common.output().json(with(restored, "data", config.data().toString()));
       }
       tellDocuments(config, restored);
-      return ExitCode.DONE.number();
+      return ExitCode.DONE;
     }
     if (pins.isEmpty()) {
-      return (ExportRestore.applies(config)
-              ? restoreKeyspace(config, moment)
-              : restoreAll(config, moment))
-          .number();
+      return ExportRestore.applies(config)
+          ? restoreKeyspace(config, moment)
+          : restoreAll(config, moment);
     }
     try (Archive opened = Archives.open(Objects.requireNonNull(config.backup()))) {
-      return restorePins(config, opened, moment).number();
+      return restorePins(config, opened, moment);
     }
   }
 

@@ -6,15 +6,12 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.cli.client.ApiClient;
-import dev.pinfold.cli.client.ServerOptions;
-import dev.pinfold.cli.command.CommonOptions;
+import dev.pinfold.cli.client.ClientCommand;
 import dev.pinfold.cli.command.ExitCode;
 import dev.pinfold.cli.command.Output;
 import java.util.Locale;
 import java.util.Objects;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 
 /// `pinfold backup status`.
 @Command(
@@ -26,17 +23,14 @@ import picocli.CommandLine.Mixin;
       "  pinfold backup status",
       "Exits with 1 if it reports an alert, or if no backup is configured."
     })
-final class StatusCommand implements Callable<Integer> {
-
-  @Mixin CommonOptions common = new CommonOptions();
-  @Mixin ServerOptions server = new ServerOptions();
+final class StatusCommand extends ClientCommand {
 
   static JsonNode ask(ApiClient admin) {
     return Objects.requireNonNull(admin.ask("GET", "/v1/backup", null));
   }
 
   @Override
-  public Integer call() {
+  protected ExitCode run() {
     ApiClient admin = server.admin();
     JsonNode status = ask(admin);
     JsonNode content = askContent(admin);
@@ -53,20 +47,16 @@ final class StatusCommand implements Callable<Integer> {
       status
           .path("not_covered")
           .properties()
-          .forEach(
-              data ->
-                  output.line(
-                      "excluded  "
-                          + data.getKey()
-                          + "; for a backup, "
-                          + data.getValue().asText()));
+          .forEach(data ->
+              output.line(
+                  "excluded  " + data.getKey() + "; for a backup, " + data.getValue().asText()));
       printRestore(status.path("restored"), output);
     }
     boolean healthy =
         (backup.isObject() || content.isObject())
             && backup.path("alerts").isEmpty()
             && content.path("alerts").isEmpty();
-    return (healthy ? ExitCode.DONE : ExitCode.NOT_FOUND).number();
+    return healthy ? ExitCode.DONE : ExitCode.NOT_FOUND;
   }
 
   /// Returns a missing node if the content backup is off, or the server is too old to have one.

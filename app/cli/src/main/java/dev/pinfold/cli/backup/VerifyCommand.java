@@ -11,8 +11,7 @@ import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.cli.client.ApiClient;
-import dev.pinfold.cli.client.ServerOptions;
-import dev.pinfold.cli.command.CommonOptions;
+import dev.pinfold.cli.client.ClientCommand;
 import dev.pinfold.cli.command.ExitCode;
 import dev.pinfold.cli.command.Json;
 import dev.pinfold.cli.command.Progress;
@@ -28,7 +27,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -47,19 +45,17 @@ import picocli.CommandLine.Spec;
       "By default the running server verifies. With --from, --config or --to, this command restores",
       "into backup.verify-in or a temporary directory, and skips the comparison."
     })
-final class VerifyCommand implements Callable<Integer> {
+final class VerifyCommand extends ClientCommand {
 
   private static final Duration LOOK = Duration.ofMillis(200);
 
-  @Mixin CommonOptions common = new CommonOptions();
   @Mixin ArchiveOptions archive = new ArchiveOptions();
   @Mixin MomentOptions when = new MomentOptions();
-  @Mixin ServerOptions server = new ServerOptions();
 
   @Spec CommandSpec spec = CommandSpec.create();
 
   @Override
-  public Integer call() throws IOException, InterruptedException {
+  protected ExitCode run() throws IOException, InterruptedException {
     if (archive.from != null
         || archive.keyFile != null
         || spec.commandLine().getParseResult().hasMatchedOption("--config")
@@ -68,7 +64,7 @@ final class VerifyCommand implements Callable<Integer> {
     } else {
       byServer(server.admin());
     }
-    return ExitCode.DONE.number();
+    return ExitCode.DONE;
   }
 
   /// The result for the pins or the documents.

@@ -4,7 +4,6 @@ import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.base.tls.TlsFailure;
-import dev.pinfold.cli.command.CommonOptions;
 import dev.pinfold.cli.command.ExitCode;
 import dev.pinfold.cli.command.NextStep;
 import dev.pinfold.content.http.Response.TlsRequiredException;
@@ -13,10 +12,8 @@ import dev.pinfold.node.config.NodeConfig;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /// `pinfold wait`.
@@ -29,12 +26,9 @@ import picocli.CommandLine.Option;
       "  pinfold serve & pinfold wait && pinfold import state.json",
       "  pinfold wait --timeout 600"
     })
-public final class WaitCommand implements Callable<Integer> {
+public final class WaitCommand extends ClientCommand {
 
   private static final Duration EVERY = Duration.ofMillis(200);
-
-  @Mixin CommonOptions common = new CommonOptions();
-  @Mixin ServerOptions server = new ServerOptions();
 
   @Option(
       names = "--timeout",
@@ -55,14 +49,14 @@ public final class WaitCommand implements Callable<Integer> {
   boolean shards;
 
   @Override
-  public Integer call() throws InterruptedException {
+  protected ExitCode run() throws InterruptedException {
     AdminConfig configured = config == null ? null : NodeConfig.read(config, Map.of()).admin();
     long start = System.nanoTime();
     while (true) {
       ProblemException missing =
           missing(configured == null ? server.admin() : server.admin(configured));
       if (missing == null) {
-        return ExitCode.DONE.number();
+        return ExitCode.DONE;
       }
       if (System.nanoTime() - start > Duration.ofSeconds(timeoutSeconds).toNanos()) {
         Problem problem = missing.problem();
@@ -78,7 +72,7 @@ public final class WaitCommand implements Callable<Integer> {
             missing);
       }
       if (common.interruption().await(EVERY)) {
-        return ExitCode.INTERRUPTED.number();
+        return ExitCode.INTERRUPTED;
       }
     }
   }

@@ -2,19 +2,16 @@ package dev.pinfold.cli.cluster;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.pinfold.cli.client.ApiClient;
-import dev.pinfold.cli.client.ServerOptions;
+import dev.pinfold.cli.client.ClientCommand;
 import dev.pinfold.cli.command.Column;
-import dev.pinfold.cli.command.CommonOptions;
 import dev.pinfold.cli.command.ExitCode;
 import dev.pinfold.cli.command.Table;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /// `pinfold cluster check-network`.
@@ -31,10 +28,7 @@ import picocli.CommandLine.Option;
       "  pinfold cluster check-network --from one --latency-only",
       "Exits with 1 if a node is unreachable or a network.* expectation is not met."
     })
-final class CheckNetworkCommand implements Callable<Integer> {
-
-  @Mixin CommonOptions common = new CommonOptions();
-  @Mixin ServerOptions server = new ServerOptions();
+final class CheckNetworkCommand extends ClientCommand {
 
   @Option(names = "--from", paramLabel = "NODE", description = "Measure only from this node.")
   @Nullable String from;
@@ -46,7 +40,7 @@ final class CheckNetworkCommand implements Callable<Integer> {
   boolean latencyOnly;
 
   @Override
-  public Integer call() {
+  protected ExitCode run() {
     ApiClient admin = server.admin();
     List<String> nodes = new ArrayList<>();
     Objects.requireNonNull(admin.ask("GET", "/v1/network", null))
@@ -60,7 +54,7 @@ final class CheckNetworkCommand implements Callable<Integer> {
     }
     if (nodes.isEmpty()) {
       common.output().note("the server has not joined a cluster, so it knows no nodes");
-      return ExitCode.NOT_FOUND.number();
+      return ExitCode.NOT_FOUND;
     }
     List<String> problems = new ArrayList<>();
     try (Table table =
@@ -86,7 +80,7 @@ final class CheckNetworkCommand implements Callable<Integer> {
     if (!common.output().isJson()) {
       problems.forEach(common.output()::note);
     }
-    return (problems.isEmpty() ? ExitCode.DONE : ExitCode.NOT_FOUND).number();
+    return problems.isEmpty() ? ExitCode.DONE : ExitCode.NOT_FOUND;
   }
 
   private List<String> select(@Nullable String name, List<String> nodes) {

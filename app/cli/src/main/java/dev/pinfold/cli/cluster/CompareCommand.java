@@ -2,15 +2,12 @@ package dev.pinfold.cli.cluster;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.pinfold.cli.client.ApiClient;
-import dev.pinfold.cli.client.ServerOptions;
-import dev.pinfold.cli.command.CommonOptions;
+import dev.pinfold.cli.client.ClientCommand;
 import dev.pinfold.cli.command.ExitCode;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Objects;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 
 /// `pinfold cluster compare`.
 @Command(
@@ -22,15 +19,12 @@ import picocli.CommandLine.Mixin;
       "  pinfold cluster compare",
       "Members also do this daily. Exits with 1 if they differ or an alert is firing."
     })
-final class CompareCommand implements Callable<Integer> {
+final class CompareCommand extends ClientCommand {
 
   private static final Duration LOOK = Duration.ofMillis(250);
 
-  @Mixin CommonOptions common = new CommonOptions();
-  @Mixin ServerOptions server = new ServerOptions();
-
   @Override
-  public Integer call() throws InterruptedException {
+  protected ExitCode run() throws InterruptedException {
     ApiClient admin = server.admin();
     JsonNode status = Objects.requireNonNull(admin.ask("POST", "/v1/cluster/compare", null));
     Instant begun = Instant.parse(status.path("comparison").asText());
@@ -43,7 +37,7 @@ final class CompareCommand implements Callable<Integer> {
     }
     String fingerprint = status.at("/members/0/fingerprint").asText();
     common.output().thing(status, fingerprint, "all members have the same data: " + fingerprint);
-    return ExitCode.DONE.number();
+    return ExitCode.DONE;
   }
 
   /// Returns whether all members have finished this comparison or a later one.

@@ -51,7 +51,7 @@ final class HomeCommands {
         description = "Region for its replicas, as in the nodes' shards.region.")
     String region = "";
 
-    int assign(String method) throws InterruptedException {
+    ExitCode assign(String method) throws InterruptedException {
       JsonNode home = find(ask(method, path(name), Map.of("region", region)));
       while (!noWait && !home.path("state").asText().equals("ready")) {
         boolean calm = look().path("under_way").asInt() == 0;
@@ -75,7 +75,7 @@ final class HomeCommands {
                     default -> " is being created in region ";
                   }
                   + region);
-      return ExitCode.DONE.number();
+      return ExitCode.DONE;
     }
 
     private static boolean isStuck(JsonNode plan) {
@@ -106,7 +106,7 @@ final class HomeCommands {
       })
   static final class Add extends Assigning {
     @Override
-    public Integer call() throws InterruptedException {
+    protected ExitCode run() throws InterruptedException {
       return assign("PUT");
     }
   }
@@ -122,7 +122,7 @@ final class HomeCommands {
       })
   static final class Move extends Assigning {
     @Override
-    public Integer call() throws InterruptedException {
+    protected ExitCode run() throws InterruptedException {
       return assign("PATCH");
     }
   }
@@ -133,7 +133,7 @@ final class HomeCommands {
       footer = {"", "Example:", "  pinfold cluster home ls"})
   static final class Ls extends PlacementCommands.Placing {
     @Override
-    public Integer call() {
+    protected ExitCode run() {
       JsonNode homes = ask("GET", "/regions").path("homes");
       try (Table table =
           common
@@ -158,7 +158,7 @@ final class HomeCommands {
               home.path("slots").asText());
         }
       }
-      return ExitCode.DONE.number();
+      return ExitCode.DONE;
     }
   }
 
@@ -174,11 +174,11 @@ final class HomeCommands {
     String key = "";
 
     @Override
-    public Integer call() {
+    protected ExitCode run() {
       JsonNode issued = ask("GET", path(name) + "/tag?key=" + ApiClient.encode(key));
       String tag = issued.path("tag").asText();
       common.output().thing(issued, tag, tag);
-      return ExitCode.DONE.number();
+      return ExitCode.DONE;
     }
   }
 }

@@ -2,17 +2,14 @@ package dev.pinfold.cli.cluster;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.pinfold.cli.client.ApiClient;
-import dev.pinfold.cli.client.ServerOptions;
-import dev.pinfold.cli.command.CommonOptions;
+import dev.pinfold.cli.client.ClientCommand;
 import dev.pinfold.cli.command.ExitCode;
 import dev.pinfold.cli.command.Output;
 import dev.pinfold.node.config.MemberAddress;
 import java.util.Objects;
-import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /// The commands that change cluster membership and leadership.
@@ -21,18 +18,16 @@ final class MemberCommands {
   private MemberCommands() {}
 
   /// The base class of commands that send one change to the admin API.
-  abstract static class Change implements Callable<Integer> {
-    @Mixin CommonOptions common = new CommonOptions();
-    @Mixin ServerOptions server = new ServerOptions();
+  abstract static class Change extends ClientCommand {
 
     JsonNode ask(String method, String path, String name, @Nullable String body) {
       return Objects.requireNonNull(
           server.admin().ask(method, "/v1/cluster/" + path + ApiClient.segment(name), body));
     }
 
-    int done(JsonNode status, String name, String text) {
+    ExitCode done(JsonNode status, String name, String text) {
       common.output().thing(status, name, text);
-      return ExitCode.DONE.number();
+      return ExitCode.DONE;
     }
   }
 
@@ -47,7 +42,7 @@ final class MemberCommands {
     String member = "";
 
     @Override
-    public Integer call() {
+    protected ExitCode run() {
       MemberAddress added = MemberAddress.of(member);
       JsonNode status =
           ask("PUT", "members/", added.name(), "{\"address\":\"" + added.address() + "\"}");
@@ -80,13 +75,13 @@ final class MemberCommands {
     String name = "";
 
     @Override
-    public Integer call() {
+    protected ExitCode run() {
       return remove(server.admin(), name, common.output());
     }
   }
 
   /// Removes a member, prints the result and returns the exit code.
-  static int remove(ApiClient admin, String name, Output output) {
+  static ExitCode remove(ApiClient admin, String name, Output output) {
     JsonNode status =
         Objects.requireNonNull(
             admin.ask("DELETE", "/v1/cluster/members/" + ApiClient.segment(name), null));
@@ -100,7 +95,7 @@ final class MemberCommands {
             + " remaining members, "
             + (left - 1) / 2
             + " may fail");
-    return ExitCode.DONE.number();
+    return ExitCode.DONE;
   }
 
   @Command(
@@ -112,7 +107,7 @@ final class MemberCommands {
     String name = "";
 
     @Override
-    public Integer call() {
+    protected ExitCode run() {
       return done(ask("POST", "transfer?to=", name, null), name, name + " is the leader");
     }
   }

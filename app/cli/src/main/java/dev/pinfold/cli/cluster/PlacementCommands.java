@@ -2,8 +2,7 @@ package dev.pinfold.cli.cluster;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.pinfold.cli.client.ApiClient;
-import dev.pinfold.cli.client.ServerOptions;
-import dev.pinfold.cli.command.CommonOptions;
+import dev.pinfold.cli.client.ClientCommand;
 import dev.pinfold.cli.command.ExitCode;
 import dev.pinfold.cli.command.Json;
 import dev.pinfold.cli.command.Output;
@@ -11,10 +10,8 @@ import dev.pinfold.cli.command.SizeText;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -26,9 +23,7 @@ final class PlacementCommands {
   private PlacementCommands() {}
 
   /// The base class of commands that use the shard routes of the admin API.
-  abstract static class Placing implements Callable<Integer> {
-    @Mixin CommonOptions common = new CommonOptions();
-    @Mixin ServerOptions server = new ServerOptions();
+  abstract static class Placing extends ClientCommand {
 
     JsonNode ask(String method, String path) {
       return Objects.requireNonNull(server.admin().ask(method, "/v1/shards" + path, null));
@@ -61,14 +56,11 @@ final class PlacementCommands {
     }
 
     /// Prints the steps that are needed but not possible, and returns the exit code.
-    int end(JsonNode plan) {
+    ExitCode end(JsonNode plan) {
       plan.path("stuck")
-          .forEach(
-              what ->
-                  common
-                      .output()
-                      .note(Json.object("stuck", what.asText()), "STUCK " + what.asText()));
-      return (plan.path("stuck").isEmpty() ? ExitCode.DONE : ExitCode.NOT_FOUND).number();
+          .forEach(what ->
+              common.output().note(Json.object("stuck", what.asText()), "STUCK " + what.asText()));
+      return plan.path("stuck").isEmpty() ? ExitCode.DONE : ExitCode.NOT_FOUND;
     }
 
     JsonNode look() throws InterruptedException {
@@ -94,7 +86,7 @@ final class PlacementCommands {
       })
   static final class Plan extends Placing {
     @Override
-    public Integer call() {
+    protected ExitCode run() {
       JsonNode plan = print(ask("GET", "/plan"));
       if (plan.path("steps").isEmpty()) {
         common.output().note("no steps are planned");
@@ -114,7 +106,7 @@ final class PlacementCommands {
       })
   static final class Apply extends Waiting {
     @Override
-    public Integer call() throws InterruptedException {
+    protected ExitCode run() throws InterruptedException {
       JsonNode plan = print(ask("POST", "/plan"));
       while (!noWait) {
         boolean calm = look().path("under_way").asInt() == 0;
@@ -153,14 +145,14 @@ final class PlacementCommands {
     }
 
     @Override
-    public Integer call() throws InterruptedException {
+    protected ExitCode run() throws InterruptedException {
       JsonNode before = seen().path("slots");
       print(
           ask(
               "POST",
               "/" + shard + "/split" + (tier == null ? "" : "?tier=" + ApiClient.encode(tier))));
       if (noWait) {
-        return ExitCode.DONE.number();
+        return ExitCode.DONE;
       }
       while (seen().path("state").asText().startsWith("giving")) {
         Thread.sleep(LOOK);
@@ -172,7 +164,7 @@ final class PlacementCommands {
               split
                   ? "shard " + shard + " is split"
                   : "the split was rolled back; see the node logs for the reason");
-      return (split ? ExitCode.DONE : ExitCode.NOT_FOUND).number();
+      return split ? ExitCode.DONE : ExitCode.NOT_FOUND;
     }
   }
 
@@ -195,7 +187,7 @@ final class PlacementCommands {
         description = "Cancel the drain, so that the node accepts replicas again.")
     boolean undo;
 
-    private int removeMember() {
+    private ExitCode removeMember() {
       return MemberCommands.remove(server.admin(), name, common.output());
     }
 
@@ -208,7 +200,7 @@ final class PlacementCommands {
     }
 
     @Override
-    public Integer call() throws InterruptedException {
+    protected ExitCode run() throws InterruptedException {
       JsonNode cluster = undo ? null : StatusCommand.askIfReplicated(server.admin());
       boolean isMember =
           cluster != null
@@ -247,7 +239,7 @@ final class PlacementCommands {
                       : hasCopies(status)
                           ? " is draining"
                           : " has no replicas and can be stopped"));
-      return ExitCode.DONE.number();
+      return ExitCode.DONE;
     }
   }
 }

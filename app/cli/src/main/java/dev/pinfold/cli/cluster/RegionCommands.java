@@ -46,13 +46,13 @@ final class RegionCommands {
     boolean clear;
 
     @Override
-    public Integer call() {
+    protected ExitCode run() {
       if (clear && !arguments.isEmpty()) {
         throw common.usage("--clear cannot be combined with shares");
       }
       boolean shows = !clear && arguments.isEmpty();
       print((shows ? ask("GET", "/regions") : ask("PUT", "/shares", parse())), common.output());
-      return ExitCode.DONE.number();
+      return ExitCode.DONE;
     }
 
     private Map<String, Integer> parse() {
@@ -116,19 +116,18 @@ final class RegionCommands {
     String id = "";
 
     @Override
-    public Integer call() {
+    protected ExitCode run() {
       JsonNode location = ask("GET", "/location?id=" + ApiClient.encode(id));
       String home = location.path("home").asText("");
       String replicas =
           location
               .path("replicas")
               .propertyStream()
-              .map(
-                  replica ->
-                      replica.getKey()
-                          + (replica.getValue().asText().isEmpty()
-                              ? ""
-                              : " (" + replica.getValue().asText() + ")"))
+              .map(replica ->
+                  replica.getKey()
+                      + (replica.getValue().asText().isEmpty()
+                          ? ""
+                          : " (" + replica.getValue().asText() + ")"))
               .collect(Collectors.joining(", "));
       Output output = common.output();
       output.thing(
@@ -141,14 +140,14 @@ final class RegionCommands {
               + replicas);
       String named = location.path("named_home").asText(home);
       if (named.equals(home)) {
-        return ExitCode.DONE.number();
+        return ExitCode.DONE;
       }
       output.flush();
       output.note(
           "the hash tag was not issued for home "
               + named
               + ": get one with \"pinfold cluster home tag\"");
-      return ExitCode.NOT_FOUND.number();
+      return ExitCode.NOT_FOUND;
     }
   }
 
@@ -169,13 +168,13 @@ final class RegionCommands {
     String home = "";
 
     @Override
-    public Integer call() {
+    protected ExitCode run() {
       JsonNode moved = ask("POST", HomeCommands.path(home) + "/moves", Map.of("tag", tag));
       String to = moved.path("tag").asText();
       common
           .output()
           .thing(moved, to, moved.path("documents") + " documents moved from " + tag + " to " + to);
-      return ExitCode.DONE.number();
+      return ExitCode.DONE;
     }
   }
 }

@@ -2,18 +2,15 @@ package dev.pinfold.cli.cluster;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.pinfold.cli.client.ApiClient;
-import dev.pinfold.cli.client.ServerOptions;
+import dev.pinfold.cli.client.ClientCommand;
 import dev.pinfold.cli.command.Column;
-import dev.pinfold.cli.command.CommonOptions;
 import dev.pinfold.cli.command.ExitCode;
 import dev.pinfold.cli.command.Output;
 import dev.pinfold.cli.command.SizeText;
 import dev.pinfold.cli.command.Table;
 import java.util.Objects;
-import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /// `pinfold cluster shards`.
@@ -27,9 +24,7 @@ import picocli.CommandLine.Option;
       "  pinfold cluster shards --nodes",
       "Exits with 1 if an alert is firing."
     })
-final class ShardsCommand implements Callable<Integer> {
-  @Mixin CommonOptions common = new CommonOptions();
-  @Mixin ServerOptions server = new ServerOptions();
+final class ShardsCommand extends ClientCommand {
 
   @Option(names = "--nodes", description = "List the nodes instead of the shards.")
   boolean nodes;
@@ -40,12 +35,12 @@ final class ShardsCommand implements Callable<Integer> {
   }
 
   @Override
-  public Integer call() {
+  protected ExitCode run() {
     return print(server.admin(), nodes, common.output());
   }
 
   /// Prints the nodes or the shards, and returns the exit code that matches the alerts.
-  static int print(ApiClient admin, boolean nodes, Output output) {
+  static ExitCode print(ApiClient admin, boolean nodes, Output output) {
     JsonNode status = ask(admin, 0, nodes ? 0 : 1_000);
     if (nodes) {
       printNodes(status, output);
@@ -54,7 +49,7 @@ final class ShardsCommand implements Callable<Integer> {
     }
     output.flush();
     status.path("alerts").forEach(alert -> output.note("ALERT " + alert.asText()));
-    return (status.path("alerts").isEmpty() ? ExitCode.DONE : ExitCode.NOT_FOUND).number();
+    return status.path("alerts").isEmpty() ? ExitCode.DONE : ExitCode.NOT_FOUND;
   }
 
   private static String size(JsonNode bytes) {
@@ -112,12 +107,11 @@ final class ShardsCommand implements Callable<Integer> {
               shard
                   .path("copies")
                   .propertyStream()
-                  .map(
-                      copy ->
-                          copy.getKey()
-                              + (copy.getValue().asText().equals("voting")
-                                  ? ""
-                                  : "(" + copy.getValue().asText() + ")"))
+                  .map(copy ->
+                      copy.getKey()
+                          + (copy.getValue().asText().equals("voting")
+                              ? ""
+                              : "(" + copy.getValue().asText() + ")"))
                   .collect(Collectors.joining(","));
           table.row(
               shard,

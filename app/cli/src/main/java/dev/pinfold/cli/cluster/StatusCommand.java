@@ -4,9 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.cli.client.ApiClient;
-import dev.pinfold.cli.client.ServerOptions;
+import dev.pinfold.cli.client.ClientCommand;
 import dev.pinfold.cli.command.Column;
-import dev.pinfold.cli.command.CommonOptions;
 import dev.pinfold.cli.command.ExitCode;
 import dev.pinfold.cli.command.Output;
 import dev.pinfold.cli.command.SizeText;
@@ -15,20 +14,15 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 
 /// `pinfold cluster status`.
 @Command(
     name = "status",
     description = "Shows the status of all nodes, for pins and documents; works without a leader.",
     footer = {"", "Example:", "  pinfold cluster status", "Exits with 1 if an alert is firing."})
-final class StatusCommand implements Callable<Integer> {
-
-  @Mixin CommonOptions common = new CommonOptions();
-  @Mixin ServerOptions server = new ServerOptions();
+final class StatusCommand extends ClientCommand {
 
   static JsonNode ask(ApiClient admin) {
     return Objects.requireNonNull(admin.ask("GET", "/v1/cluster", null));
@@ -47,7 +41,7 @@ final class StatusCommand implements Callable<Integer> {
   }
 
   @Override
-  public Integer call() {
+  protected ExitCode run() {
     ApiClient admin = server.admin();
     try {
       return print(ask(admin), common.output());
@@ -64,7 +58,7 @@ final class StatusCommand implements Callable<Integer> {
   }
 
   /// Prints the cluster status and returns the matching exit code.
-  static int print(JsonNode status, Output output) {
+  static ExitCode print(JsonNode status, Output output) {
     JsonNode documentAlerts = status.at("/documents/alerts");
     if (output.isJson()) {
       output.json(status);
@@ -75,7 +69,7 @@ final class StatusCommand implements Callable<Integer> {
       documentAlerts.forEach(alert -> output.note("ALERT documents: " + alert.asText()));
     }
     boolean healthy = status.path("alerts").isEmpty() && documentAlerts.isEmpty();
-    return (healthy ? ExitCode.DONE : ExitCode.NOT_FOUND).number();
+    return healthy ? ExitCode.DONE : ExitCode.NOT_FOUND;
   }
 
   private static void printMembers(JsonNode status, Output output) {

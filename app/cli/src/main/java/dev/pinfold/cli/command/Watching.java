@@ -18,7 +18,7 @@ public final class Watching {
   /// Prints the list.
   ///
   /// @return the exit code
-  public int run(CommonOptions common, Runnable list) throws InterruptedException {
+  public ExitCode run(CommonOptions common, Runnable list) throws InterruptedException {
     list.run();
     if (watch) {
       common.interruption().watch();
@@ -27,7 +27,7 @@ public final class Watching {
         again(common.output(), list);
       }
     }
-    return ExitCode.DONE.number();
+    return ExitCode.DONE;
   }
 
   /// Reprints the list, tolerating a server that is restarting.

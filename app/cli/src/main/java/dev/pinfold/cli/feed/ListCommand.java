@@ -2,15 +2,14 @@ package dev.pinfold.cli.feed;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.pinfold.cli.client.ApiClient;
-import dev.pinfold.cli.client.ServerOptions;
+import dev.pinfold.cli.client.ClientCommand;
 import dev.pinfold.cli.command.Column;
-import dev.pinfold.cli.command.CommonOptions;
+import dev.pinfold.cli.command.ExitCode;
 import dev.pinfold.cli.command.Output;
 import dev.pinfold.cli.command.Table;
 import dev.pinfold.cli.command.Watching;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -19,13 +18,11 @@ import picocli.CommandLine.Mixin;
     name = "ls",
     description = "Lists feeds with their state and lag.",
     footer = {"", "Examples:", "  pinfold feed ls --watch"})
-final class ListCommand implements Callable<Integer> {
-  @Mixin CommonOptions common = new CommonOptions();
-  @Mixin ServerOptions server = new ServerOptions();
+final class ListCommand extends ClientCommand {
   @Mixin Watching watching = new Watching();
 
   @Override
-  public Integer call() throws InterruptedException {
+  protected ExitCode run() throws InterruptedException {
     ApiClient admin = server.admin();
     return watching.run(
         common,

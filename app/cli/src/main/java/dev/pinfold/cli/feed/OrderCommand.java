@@ -5,26 +5,20 @@ import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.cli.client.ApiClient;
-import dev.pinfold.cli.client.ServerOptions;
-import dev.pinfold.cli.command.CommonOptions;
+import dev.pinfold.cli.client.ClientCommand;
 import dev.pinfold.cli.command.ExitCode;
 import dev.pinfold.cli.command.Progress;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.Callable;
 import java.util.function.Predicate;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /// Sends a command to a feed and waits for it to complete. The server still executes the command if
 /// this process exits first.
-abstract class OrderCommand implements Callable<Integer> {
+abstract class OrderCommand extends ClientCommand {
   private static final Duration LOOK = Duration.ofMillis(200);
-
-  @Mixin CommonOptions common = new CommonOptions();
-  @Mixin ServerOptions server = new ServerOptions();
 
   @Parameters(paramLabel = "FEED", description = "The feed name.")
   String name = "";
@@ -72,9 +66,9 @@ abstract class OrderCommand implements Callable<Integer> {
     return feed;
   }
 
-  final int tell(JsonNode feed, String outcome) {
+  final ExitCode tell(JsonNode feed, String outcome) {
     common.output().thing(feed, name, name + ": " + (noWait ? "command submitted" : outcome));
-    return ExitCode.DONE.number();
+    return ExitCode.DONE;
   }
 
   @Command(
@@ -83,7 +77,7 @@ abstract class OrderCommand implements Callable<Integer> {
       footer = {"", "Examples:", "  pinfold feed pause search"})
   static final class Pause extends OrderCommand {
     @Override
-    public Integer call() throws InterruptedException {
+    protected ExitCode run() throws InterruptedException {
       return tell(order("/pause", "paused"::equals), "paused");
     }
   }
@@ -97,7 +91,7 @@ abstract class OrderCommand implements Callable<Integer> {
     boolean yes;
 
     @Override
-    public Integer call() throws InterruptedException {
+    protected ExitCode run() throws InterruptedException {
       Predicate<String> goes = state -> !state.equals("paused") && !state.equals("held");
       boolean confirms =
           yes && FeedCommand.ask(server.admin(), "GET", name, "").at("/alerts/held").isTextual();
@@ -117,7 +111,7 @@ abstract class OrderCommand implements Callable<Integer> {
       })
   static final class Check extends OrderCommand {
     @Override
-    public Integer call() throws InterruptedException {
+    protected ExitCode run() throws InterruptedException {
       JsonNode feed = order("/check", "following"::equals, "paused", "held");
       long differences = feed.path("differences").asLong();
       long refused = feed.path("refused").asLong();
@@ -125,7 +119,7 @@ abstract class OrderCommand implements Callable<Integer> {
         return tell(feed, "the sink matches the store");
       }
       tell(feed, differences + " rows differed and were repaired, " + refused + " were rejected");
-      return ExitCode.NOT_FOUND.number();
+      return ExitCode.NOT_FOUND;
     }
   }
 
@@ -143,7 +137,7 @@ abstract class OrderCommand implements Callable<Integer> {
     boolean cancel;
 
     @Override
-    public Integer call() throws InterruptedException {
+    protected ExitCode run() throws InterruptedException {
       if (cancel) {
         JsonNode feed = FeedCommand.ask(server.admin(), "DELETE", name, "/rebuild");
         return tell(
@@ -153,7 +147,7 @@ abstract class OrderCommand implements Callable<Integer> {
       JsonNode feed = order("/rebuild", "following"::equals, "paused", "held");
       if (feed.has("rebuild_cancelled")) {
         tell(feed, "the rebuild was cancelled");
-        return ExitCode.CONFLICT.number();
+        return ExitCode.CONFLICT;
       }
       return tell(feed, "the new copy is in use");
     }

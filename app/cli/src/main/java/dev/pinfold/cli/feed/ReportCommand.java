@@ -12,9 +12,8 @@ import dev.pinfold.backup.targets.Target;
 import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
-import dev.pinfold.cli.client.ServerOptions;
+import dev.pinfold.cli.client.ClientCommand;
 import dev.pinfold.cli.command.Column;
-import dev.pinfold.cli.command.CommonOptions;
 import dev.pinfold.cli.command.ExitCode;
 import dev.pinfold.cli.command.Json;
 import dev.pinfold.cli.command.OutputFile;
@@ -43,7 +42,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -79,20 +77,19 @@ import picocli.CommandLine.Parameters;
       "  pinfold report --from ./lake --sql 'SELECT count(*) FROM requests'",
       "SQL views: pins, requests, placements, daily, holdings and changes."
     })
-public final class ReportCommand implements Callable<Integer> {
+public final class ReportCommand extends ClientCommand {
   private static final int DAYS_MAX = 3_660;
 
   /// How far the files of a running feed may lag behind the present without a warning.
   private static final Duration LAG_MAX = Duration.ofMinutes(30);
+
   private static final ObjectReader ROWS =
       RowJson.MAPPER
           .reader()
           .with(JsonReadFeature.ALLOW_NON_NUMERIC_NUMBERS)
           .without(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES);
 
-  @Mixin CommonOptions common = new CommonOptions();
   @Mixin NodeOptions node = new NodeOptions();
-  @Mixin ServerOptions server = new ServerOptions();
 
   @Option(
       names = "--ledger",
@@ -127,7 +124,7 @@ public final class ReportCommand implements Callable<Integer> {
   @Nullable String to;
 
   @Override
-  public Integer call() throws IOException {
+  protected ExitCode run() throws IOException {
     boolean onlyLedger = question != null && LedgerReport.EXCLUSIVE.contains(question);
     if (onlyLedger && (sql != null || from != null)) {
       throw common.usage("the report " + question + " reads the ledger; omit --sql and --from");
@@ -145,7 +142,7 @@ public final class ReportCommand implements Callable<Integer> {
     }
     if (inLedger) {
       print(LedgerReport.read(server.admin(), asked, days.getFirst(), days.getLast()));
-      return ExitCode.DONE.number();
+      return ExitCode.DONE;
     }
     ParquetFiles files = Sinks.files(feed());
     try (Target _ = files.target();
@@ -175,7 +172,7 @@ public final class ReportCommand implements Callable<Integer> {
               "cannot read the Parquet files: " + e.getMessage()),
           e);
     }
-    return ExitCode.DONE.number();
+    return ExitCode.DONE;
   }
 
   private String select() throws IOException {
@@ -337,18 +334,15 @@ public final class ReportCommand implements Callable<Integer> {
     Column[] heads =
         columns.stream()
             .map(name -> name.toUpperCase(Locale.ROOT))
-            .map(
-                name ->
-                    name.matches(".*(PINS|BYTES|SIZE|DAYS|HOURS|REQUESTS|_ID)")
-                        ? Column.number(name)
-                        : Column.whole(name))
+            .map(name ->
+                name.matches(".*(PINS|BYTES|SIZE|DAYS|HOURS|REQUESTS|_ID)")
+                    ? Column.number(name)
+                    : Column.whole(name))
             .toArray(Column[]::new);
     try (Table table = common.output().table(heads)) {
-      rows.forEach(
-          row ->
-              table.row(
-                  new Json.Raw(row),
-                  parse(row).valueStream().map(Csv::text).toArray(String[]::new)));
+      rows.forEach(row ->
+          table.row(
+              new Json.Raw(row), parse(row).valueStream().map(Csv::text).toArray(String[]::new)));
     }
   }
 

@@ -2,13 +2,10 @@ package dev.pinfold.cli.feed;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.pinfold.cli.client.ApiClient;
-import dev.pinfold.cli.client.ServerOptions;
-import dev.pinfold.cli.command.CommonOptions;
+import dev.pinfold.cli.client.ClientCommand;
 import dev.pinfold.cli.command.ExitCode;
 import dev.pinfold.cli.command.Output;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -22,9 +19,7 @@ import picocli.CommandLine.Parameters;
       "  pinfold feed status search",
       "Exits with 1 if the feed is failing or an alert is firing."
     })
-final class StatusCommand implements Callable<Integer> {
-  @Mixin CommonOptions common = new CommonOptions();
-  @Mixin ServerOptions server = new ServerOptions();
+final class StatusCommand extends ClientCommand {
 
   @Parameters(paramLabel = "FEED", description = "The feed name.")
   String name = "";
@@ -37,7 +32,7 @@ final class StatusCommand implements Callable<Integer> {
   int limit;
 
   @Override
-  public Integer call() {
+  protected ExitCode run() {
     ApiClient admin = server.admin();
     Output output = common.output();
     JsonNode feed = FeedCommand.ask(admin, "GET", name, "");
@@ -67,9 +62,8 @@ final class StatusCommand implements Callable<Integer> {
               + " "
               + refused.path("row").asText());
     }
-    return (feed.has("failure") || !feed.path("alerts").isEmpty()
-            ? ExitCode.NOT_FOUND
-            : ExitCode.DONE)
-        .number();
+    return feed.has("failure") || !feed.path("alerts").isEmpty()
+        ? ExitCode.NOT_FOUND
+        : ExitCode.DONE;
   }
 }

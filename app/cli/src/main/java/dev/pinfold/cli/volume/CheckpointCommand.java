@@ -4,8 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
-import dev.pinfold.cli.client.ServerOptions;
-import dev.pinfold.cli.command.CommonOptions;
+import dev.pinfold.cli.client.ClientCommand;
 import dev.pinfold.cli.command.ExitCode;
 import dev.pinfold.cli.command.Output;
 import dev.pinfold.node.config.NodeConfig;
@@ -14,7 +13,6 @@ import dev.pinfold.volumes.checkpoint.Checkpoint;
 import dev.pinfold.volumes.checkpoint.Checkpoints;
 import dev.pinfold.volumes.offline.OfflineDatabase;
 import java.time.Clock;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -33,14 +31,12 @@ import picocli.CommandLine.Mixin;
       "  pinfold zfs checkpoint",
       "  pinfold zfs checkpoint --json --admin http://127.0.0.1:9096"
     })
-final class CheckpointCommand implements Callable<Integer> {
+final class CheckpointCommand extends ClientCommand {
 
-  @Mixin CommonOptions common = new CommonOptions();
   @Mixin VolumeOptions options = new VolumeOptions();
-  @Mixin ServerOptions server = new ServerOptions();
 
   @Override
-  public Integer call() {
+  protected ExitCode run() {
     Output output = common.output();
     NodeConfig config = options.config();
     Volume volume = VolumeOptions.volume(config);
@@ -50,7 +46,7 @@ final class CheckpointCommand implements Callable<Integer> {
     } else {
       ask(output, config.member() != null);
     }
-    return ExitCode.DONE.number();
+    return ExitCode.DONE;
   }
 
   /// Makes it without a server; null if there is one.

@@ -1,20 +1,17 @@
 package dev.pinfold.cli.client.admin;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.pinfold.cli.client.ServerOptions;
+import dev.pinfold.cli.client.ClientCommand;
 import dev.pinfold.cli.command.Column;
 import dev.pinfold.cli.command.CommandGroup;
-import dev.pinfold.cli.command.CommonOptions;
 import dev.pinfold.cli.command.ExitCode;
 import dev.pinfold.cli.command.Subcommands;
 import dev.pinfold.cli.command.Table;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 
 /// `pinfold class`.
 public final class ClassCommand {
@@ -44,12 +41,10 @@ public final class ClassCommand {
       name = "ls",
       description = "Lists the storage classes with their numbers of peers.",
       footer = {"", "Example:", "  pinfold class ls"})
-  static final class Ls implements Callable<Integer> {
-    @Mixin CommonOptions common = new CommonOptions();
-    @Mixin ServerOptions server = new ServerOptions();
+  static final class Ls extends ClientCommand {
 
     @Override
-    public Integer call() {
+    protected ExitCode run() {
       JsonNode response = Objects.requireNonNull(server.admin().ask("GET", "/v1/classes", null));
       try (Table table =
           common
@@ -77,7 +72,7 @@ public final class ClassCommand {
               each.path("eligible_peers").asText());
         }
       }
-      return ExitCode.DONE.number();
+      return ExitCode.DONE;
     }
   }
 }

@@ -2,14 +2,11 @@ package dev.pinfold.cli.client.admin;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.pinfold.cli.client.ApiClient;
-import dev.pinfold.cli.client.ServerOptions;
-import dev.pinfold.cli.command.CommonOptions;
+import dev.pinfold.cli.client.ClientCommand;
 import dev.pinfold.cli.command.ExitCode;
 import dev.pinfold.cli.command.Json;
 import java.util.Objects;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /// `pinfold confirm-clock`.
@@ -23,17 +20,14 @@ import picocli.CommandLine.Option;
       "  pinfold confirm-clock --yes",
       "Without --yes, it shows the server's time, and exits with 1 if that time is unconfirmed."
     })
-public final class ConfirmClockCommand implements Callable<Integer> {
+public final class ConfirmClockCommand extends ClientCommand {
   private static final String PATH = "/v1/clock";
-
-  @Mixin CommonOptions common = new CommonOptions();
-  @Mixin ServerOptions server = new ServerOptions();
 
   @Option(names = "--yes", description = "Confirm that everything due by that time may be deleted.")
   boolean yes;
 
   @Override
-  public Integer call() {
+  protected ExitCode run() {
     ApiClient admin = server.admin();
     JsonNode clock = Objects.requireNonNull(admin.ask("GET", PATH, null));
     String time = clock.path("time").asText();
@@ -50,6 +44,6 @@ public final class ConfirmClockCommand implements Callable<Integer> {
                 ? "the server's time " + time + " is confirmed"
                 : "the server's clock shows %s, but %s was expected; if it is correct, add --yes"
                     .formatted(time, clock.path("expected").asText()));
-    return (confirmed ? ExitCode.DONE : ExitCode.NOT_FOUND).number();
+    return confirmed ? ExitCode.DONE : ExitCode.NOT_FOUND;
   }
 }

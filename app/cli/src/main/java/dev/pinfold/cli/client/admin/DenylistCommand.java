@@ -3,10 +3,9 @@ package dev.pinfold.cli.client.admin;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.pinfold.base.DurationText;
 import dev.pinfold.cli.client.ApiClient;
-import dev.pinfold.cli.client.ServerOptions;
+import dev.pinfold.cli.client.ClientCommand;
 import dev.pinfold.cli.command.Column;
 import dev.pinfold.cli.command.CommandGroup;
-import dev.pinfold.cli.command.CommonOptions;
 import dev.pinfold.cli.command.ExitCode;
 import dev.pinfold.cli.command.Json;
 import dev.pinfold.cli.command.Output;
@@ -20,11 +19,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -70,12 +67,10 @@ public final class DenylistCommand {
       name = "status",
       description = "Lists the denylist files. Exits with 1 if a file is invalid.",
       footer = {"", "Examples:", "  pinfold denylist status"})
-  static final class Status implements Callable<Integer> {
-    @Mixin CommonOptions common = new CommonOptions();
-    @Mixin ServerOptions server = new ServerOptions();
+  static final class Status extends ClientCommand {
 
     @Override
-    public Integer call() {
+    protected ExitCode run() {
       Output output = common.output();
       JsonNode files = get(server.admin(), "").path("files");
       if (files.isEmpty()) {
@@ -99,7 +94,7 @@ public final class DenylistCommand {
         }
       }
       boolean invalid = files.valueStream().anyMatch(file -> file.hasNonNull("error"));
-      return (invalid ? ExitCode.NOT_FOUND : ExitCode.DONE).number();
+      return invalid ? ExitCode.NOT_FOUND : ExitCode.DONE;
     }
   }
 
@@ -107,15 +102,13 @@ public final class DenylistCommand {
       name = "check",
       description = "Shows the rule that denies a CID or path. Exits with 1 if there is one.",
       footer = {"", "Examples:", "  pinfold denylist check /ipns/example.org"})
-  static final class Check implements Callable<Integer> {
-    @Mixin CommonOptions common = new CommonOptions();
-    @Mixin ServerOptions server = new ServerOptions();
+  static final class Check extends ClientCommand {
 
     @Parameters(paramLabel = "PATH", description = "A CID, or a path under /ipfs or /ipns.")
     String path = "";
 
     @Override
-    public Integer call() {
+    protected ExitCode run() {
       JsonNode result = get(server.admin(), "/check?path=" + ApiClient.encode(path));
       boolean denied = result.path("denied").asBoolean();
       common
@@ -124,7 +117,7 @@ public final class DenylistCommand {
               result,
               denied ? "denied" : "allowed",
               denied ? "denied by " + rule(result) : "allowed");
-      return (denied ? ExitCode.NOT_FOUND : ExitCode.DONE).number();
+      return denied ? ExitCode.NOT_FOUND : ExitCode.DONE;
     }
   }
 
@@ -135,9 +128,7 @@ public final class DenylistCommand {
               + " runs a garbage collection on each daemon that has denied blocks, and exits with 1"
               + " unless these blocks are gone from every daemon. It names the other pins that contain them.",
       footer = {"", "Examples:", "  pinfold denylist purge", "  pinfold denylist purge --yes"})
-  static final class Purge implements Callable<Integer> {
-    @Mixin CommonOptions common = new CommonOptions();
-    @Mixin ServerOptions server = new ServerOptions();
+  static final class Purge extends ClientCommand {
 
     @Option(names = "--yes", description = "Remove the pins. Without it, this is a dry run.")
     boolean yes;
@@ -149,7 +140,7 @@ public final class DenylistCommand {
     String waitTimeout = "1m";
 
     @Override
-    public Integer call() throws InterruptedException {
+    protected ExitCode run() throws InterruptedException {
       Duration timeout = DurationText.parse(waitTimeout);
       if (timeout == null) {
         throw common.usage("--wait-timeout must be a duration such as 30s or 5m");
@@ -162,7 +153,7 @@ public final class DenylistCommand {
             cids.isEmpty()
                 ? "no pin is on the denylist; add --yes to check the blocks inside the pins too"
                 : "dry run; denied pins: " + cids.size() + "; add --yes to remove them");
-        return ExitCode.DONE.number();
+        return ExitCode.DONE;
       }
       long pins = 0;
       long requests = 0;
@@ -194,7 +185,7 @@ public final class DenylistCommand {
               containing.size()),
           "removed pins: " + pins + "; removed requests: " + requests);
       if (remaining == 0 && unclean == 0) {
-        return ExitCode.DONE.number();
+        return ExitCode.DONE;
       }
       output.note(
           "the purge is incomplete; CIDs still pinned: "
@@ -204,7 +195,7 @@ public final class DenylistCommand {
               + "; daemons that may have denied blocks: "
               + unclean
               + "; fix the cause and run it again (see docs/guides/denylist.md)");
-      return ExitCode.NOT_FOUND.number();
+      return ExitCode.NOT_FOUND;
     }
 
     private static void printContaining(JsonNode pin, Output output) {

@@ -2,7 +2,7 @@ package dev.pinfold.cli.client.admin;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.pinfold.cli.client.ApiClient;
-import dev.pinfold.cli.client.ServerOptions;
+import dev.pinfold.cli.client.ClientCommand;
 import dev.pinfold.cli.command.Column;
 import dev.pinfold.cli.command.CommandGroup;
 import dev.pinfold.cli.command.CommonOptions;
@@ -17,7 +17,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -239,23 +238,21 @@ public final class OwnerCommand {
       name = "create",
       description = "Creates an owner.",
       footer = {"", "Example:", "  pinfold owner create alice --pins-max 100000"})
-  static final class Create implements Callable<Integer> {
-    @Mixin CommonOptions common = new CommonOptions();
-    @Mixin ServerOptions server = new ServerOptions();
+  static final class Create extends ClientCommand {
     @Mixin QuotaOptions quota = new QuotaOptions();
 
     @Parameters(paramLabel = "OWNER", description = "The owner's name.")
     String owner = "";
 
     @Override
-    public Integer call() {
+    protected ExitCode run() {
       Map<String, Object> body = quota.body(common);
       body.put("name", owner);
       JsonNode made = server.admin().ask("POST", "/v1/owners", Json.text(body));
       if (made != null) {
         print(common.output(), made);
       }
-      return ExitCode.DONE.number();
+      return ExitCode.DONE;
     }
   }
 
@@ -264,14 +261,12 @@ public final class OwnerCommand {
       name = "ls",
       description = "Lists the owners.",
       footer = {"", "Example:", "  pinfold owner ls"})
-  static final class Ls implements Callable<Integer> {
-    @Mixin CommonOptions common = new CommonOptions();
-    @Mixin ServerOptions server = new ServerOptions();
+  static final class Ls extends ClientCommand {
 
     @Mixin Watching watching = new Watching();
 
     @Override
-    public Integer call() throws InterruptedException {
+    protected ExitCode run() throws InterruptedException {
       ApiClient admin = server.admin();
       return watching.run(common, () -> print(admin, common.output()));
     }
@@ -294,20 +289,18 @@ public final class OwnerCommand {
       name = "show",
       description = "Shows an owner's quotas and pin counts by status.",
       footer = {"", "Example:", "  pinfold owner show alice"})
-  static final class Show implements Callable<Integer> {
-    @Mixin CommonOptions common = new CommonOptions();
-    @Mixin ServerOptions server = new ServerOptions();
+  static final class Show extends ClientCommand {
 
     @Parameters(paramLabel = "OWNER", description = "The owner's name.")
     String owner = "";
 
     @Override
-    public Integer call() {
+    protected ExitCode run() {
       JsonNode found = server.admin().ask("GET", "/v1/owners/" + ApiClient.segment(owner), null);
       if (found != null) {
         print(common.output(), found);
       }
-      return ExitCode.DONE.number();
+      return ExitCode.DONE;
     }
   }
 
@@ -321,9 +314,7 @@ public final class OwnerCommand {
         "  pinfold owner set alice --suspend",
         "  pinfold owner set alice --tier hot --cold-after 90d"
       })
-  static final class Set implements Callable<Integer> {
-    @Mixin CommonOptions common = new CommonOptions();
-    @Mixin ServerOptions server = new ServerOptions();
+  static final class Set extends ClientCommand {
     @Mixin QuotaOptions quota = new QuotaOptions();
 
     @Parameters(paramLabel = "OWNER", description = "The owner's name.")
@@ -336,7 +327,7 @@ public final class OwnerCommand {
     boolean resume;
 
     @Override
-    public Integer call() {
+    protected ExitCode run() {
       Map<String, Object> body = quota.body(common);
       if (suspend || resume) {
         body.put("suspended", suspend);
@@ -350,7 +341,7 @@ public final class OwnerCommand {
       if (changed != null) {
         print(common.output(), changed);
       }
-      return ExitCode.DONE.number();
+      return ExitCode.DONE;
     }
   }
 }

@@ -4,18 +4,15 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pinfold.cli.client.ApiClient;
-import dev.pinfold.cli.client.ServerOptions;
+import dev.pinfold.cli.client.ClientCommand;
 import dev.pinfold.cli.command.Column;
-import dev.pinfold.cli.command.CommonOptions;
 import dev.pinfold.cli.command.ExitCode;
 import dev.pinfold.cli.command.SizeText;
 import dev.pinfold.cli.command.Table;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -29,9 +26,7 @@ import picocli.CommandLine.Parameters;
       "  pinfold owner gateway alice --host-name alice.example.org --site blog",
       "  pinfold owner gateway alice --access restricted --egress-max 1TB"
     })
-final class OwnerGatewayCommand implements Callable<Integer> {
-  @Mixin CommonOptions common = new CommonOptions();
-  @Mixin ServerOptions server = new ServerOptions();
+final class OwnerGatewayCommand extends ClientCommand {
 
   @Parameters(index = "0", paramLabel = "OWNER", description = "The owner's name.")
   String owner = "";
@@ -78,7 +73,7 @@ final class OwnerGatewayCommand implements Callable<Integer> {
   boolean revokeLinks;
 
   @Override
-  public Integer call() {
+  protected ExitCode run() {
     ObjectNode body =
         JsonNodeFactory.instance
             .objectNode()
@@ -101,7 +96,7 @@ final class OwnerGatewayCommand implements Callable<Integer> {
       admin.ask("DELETE", path + "/links", null);
     }
     print(Objects.requireNonNull(settings));
-    return ExitCode.DONE.number();
+    return ExitCode.DONE;
   }
 
   private @Nullable Long size(String option, @Nullable String text) {

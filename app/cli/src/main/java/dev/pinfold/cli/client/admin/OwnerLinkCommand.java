@@ -2,15 +2,12 @@ package dev.pinfold.cli.client.admin;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.pinfold.cli.client.ApiClient;
-import dev.pinfold.cli.client.ServerOptions;
-import dev.pinfold.cli.command.CommonOptions;
+import dev.pinfold.cli.client.ClientCommand;
 import dev.pinfold.cli.command.ExitCode;
 import dev.pinfold.cli.command.Json;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -25,9 +22,7 @@ import picocli.CommandLine.Parameters;
       "The link ends earlier if the token that creates it expires or is revoked.",
       "Prints only the path and query if the server does not know the gateway's public URL."
     })
-final class OwnerLinkCommand implements Callable<Integer> {
-  @Mixin CommonOptions common = new CommonOptions();
-  @Mixin ServerOptions server = new ServerOptions();
+final class OwnerLinkCommand extends ClientCommand {
 
   @Parameters(index = "0", paramLabel = "OWNER", description = "The owner's name.")
   String owner = "";
@@ -45,7 +40,7 @@ final class OwnerLinkCommand implements Callable<Integer> {
   String lifetime = "1h";
 
   @Override
-  public Integer call() {
+  protected ExitCode run() {
     JsonNode link =
         Objects.requireNonNull(
             server
@@ -57,6 +52,6 @@ final class OwnerLinkCommand implements Callable<Integer> {
     String url = link.path("url").asText(link.path("path").asText());
     common.output().thing(link, url, url);
     common.output().note("the link expires at " + link.path("expires_at").asText());
-    return ExitCode.DONE.number();
+    return ExitCode.DONE;
   }
 }

@@ -4,14 +4,13 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.cli.client.ApiClient;
-import dev.pinfold.cli.client.ServerOptions;
+import dev.pinfold.cli.client.ClientCommand;
 import dev.pinfold.cli.command.CommonOptions;
 import dev.pinfold.cli.command.ExitCode;
 import dev.pinfold.cli.command.Json;
 import dev.pinfold.cli.command.Output;
 import dev.pinfold.cli.command.Progress;
 import java.time.Duration;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -33,14 +32,14 @@ final class OwnerRemovalCommands {
         description = "Return without waiting for all pins to be processed.")
     boolean noWait;
 
-    int follow(ApiClient admin, @Nullable JsonNode begun, CommonOptions common)
+    ExitCode follow(ApiClient admin, @Nullable JsonNode begun, CommonOptions common)
         throws InterruptedException {
       Output output = common.output();
       if (begun == null || noWait) {
         if (begun != null && output.isJson()) {
           output.json(begun);
         }
-        return ExitCode.DONE.number();
+        return ExitCode.DONE;
       }
       String name = begun.path("name").asText();
       String to = begun.at("/departure/to").textValue();
@@ -55,7 +54,7 @@ final class OwnerRemovalCommands {
           long done = Math.max(0, all - left);
           progress.at(done, done, all);
           if (common.interruption().await(EVERY)) {
-            return ExitCode.INTERRUPTED.number();
+            return ExitCode.INTERRUPTED;
           }
         }
       }
@@ -66,7 +65,7 @@ final class OwnerRemovalCommands {
       } else {
         output.line(String.format("transferred %,d pins to %s and removed %s", all, to, name));
       }
-      return ExitCode.DONE.number();
+      return ExitCode.DONE;
     }
 
     private static long left(@Nullable JsonNode owner) {
@@ -97,9 +96,7 @@ final class OwnerRemovalCommands {
         "CIDs that other owners have also pinned stay pinned for them."
       },
       footer = {"", "Example:", "  pinfold owner rm alice --with-pins"})
-  static final class Rm implements Callable<Integer> {
-    @Mixin CommonOptions common = new CommonOptions();
-    @Mixin ServerOptions server = new ServerOptions();
+  static final class Rm extends ClientCommand {
     @Mixin Following following = new Following();
 
     @Parameters(paramLabel = "OWNER", description = "The owner's name.")
@@ -113,7 +110,7 @@ final class OwnerRemovalCommands {
     boolean withPins;
 
     @Override
-    public Integer call() throws InterruptedException {
+    protected ExitCode run() throws InterruptedException {
       ApiClient admin = server.admin();
       JsonNode begun = admin.ask("DELETE", path(owner) + "?with-pins=" + withPins, null);
       return following.follow(admin, begun, common);
@@ -125,9 +122,7 @@ final class OwnerRemovalCommands {
       name = "hand-over",
       description = "Transfers all pins to another owner, then removes the owner.",
       footer = {"", "Example:", "  pinfold owner hand-over alice bob"})
-  static final class HandOver implements Callable<Integer> {
-    @Mixin CommonOptions common = new CommonOptions();
-    @Mixin ServerOptions server = new ServerOptions();
+  static final class HandOver extends ClientCommand {
     @Mixin Following following = new Following();
 
     @Parameters(index = "0", paramLabel = "OWNER", description = "The owner to remove.")
@@ -137,7 +132,7 @@ final class OwnerRemovalCommands {
     String to = "";
 
     @Override
-    public Integer call() throws InterruptedException {
+    protected ExitCode run() throws InterruptedException {
       ApiClient admin = server.admin();
       JsonNode begun =
           admin.ask("POST", path(owner) + "/hand-over", Json.text(Json.object("to", to)));

@@ -4,12 +4,11 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.cli.client.ApiClient;
+import dev.pinfold.cli.client.ClientCommand;
 import dev.pinfold.cli.client.ListOptions;
 import dev.pinfold.cli.client.PeerNames;
-import dev.pinfold.cli.client.ServerOptions;
 import dev.pinfold.cli.command.Column;
 import dev.pinfold.cli.command.CommandGroup;
-import dev.pinfold.cli.command.CommonOptions;
 import dev.pinfold.cli.command.ExitCode;
 import dev.pinfold.cli.command.Output;
 import dev.pinfold.cli.command.SizeText;
@@ -20,7 +19,6 @@ import java.io.Console;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -78,16 +76,14 @@ public final class PeerCommand {
         "  pinfold peer ls --watch",
         "  pinfold peer ls --json"
       })
-  static final class Ls implements Callable<Integer> {
+  static final class Ls extends ClientCommand {
     private static final int ID_LEAST = 18;
     private static final int NAME_LEAST = 10;
 
-    @Mixin CommonOptions common = new CommonOptions();
-    @Mixin ServerOptions server = new ServerOptions();
     @Mixin Watching watching = new Watching();
 
     @Override
-    public Integer call() throws InterruptedException {
+    protected ExitCode run() throws InterruptedException {
       ApiClient admin = server.admin();
       return watching.run(common, () -> print(admin, common.output()));
     }
@@ -178,9 +174,7 @@ public final class PeerCommand {
         "Statuses: queued, pinning, pinned, failed, unpin_queued, unpinning. Listing the"
             + " status \"pinned\" requires a full scan of all pins. The other statuses are indexed."
       })
-  static final class Pins implements Callable<Integer> {
-    @Mixin CommonOptions common = new CommonOptions();
-    @Mixin ServerOptions server = new ServerOptions();
+  static final class Pins extends ClientCommand {
 
     @Option(
         names = "--status",
@@ -195,7 +189,7 @@ public final class PeerCommand {
     @Mixin ListOptions list = new ListOptions();
 
     @Override
-    public Integer call() {
+    protected ExitCode run() {
       ApiClient admin = server.admin();
       String id = PeerNames.of(admin).id(peer);
       long max = list.max(common);
@@ -206,7 +200,7 @@ public final class PeerCommand {
             max,
             pins);
       }
-      return ExitCode.DONE.number();
+      return ExitCode.DONE;
     }
 
     private static void print(ApiClient admin, String path, long max, Table pins) {
@@ -241,9 +235,7 @@ public final class PeerCommand {
         "Reports the number of pins whose last replica is on the peer. If there are any, it needs"
             + " --yes, or a confirmation on a terminal. \"pinfold peer drain\" copies them away first."
       })
-  static final class Rm implements Callable<Integer> {
-    @Mixin CommonOptions common = new CommonOptions();
-    @Mixin ServerOptions server = new ServerOptions();
+  static final class Rm extends ClientCommand {
 
     @Parameters(paramLabel = "PEER", description = PEER)
     String peer = "";
@@ -252,18 +244,18 @@ public final class PeerCommand {
     boolean yes;
 
     @Override
-    public Integer call() {
+    protected ExitCode run() {
       ApiClient admin = server.admin();
       PeerNames peers = PeerNames.of(admin);
       String id = peers.id(peer);
       String path = "/v1/peers/" + ApiClient.segment(id);
       if (!reportLastReplicas(admin, path) && !yes && !confirm(peers.shown(id))) {
         common.output().note("the peer was not removed");
-        return ExitCode.INTERRUPTED.number();
+        return ExitCode.INTERRUPTED;
       }
       admin.ask("DELETE", path, null);
       common.output().note("removed peer " + peers.shown(id));
-      return ExitCode.DONE.number();
+      return ExitCode.DONE;
     }
 
     /// Returns whether the peer is known to have no last replica.

@@ -1,18 +1,15 @@
 package dev.pinfold.cli.client.admin;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.pinfold.cli.client.ServerOptions;
+import dev.pinfold.cli.client.ClientCommand;
 import dev.pinfold.cli.command.Column;
-import dev.pinfold.cli.command.CommonOptions;
 import dev.pinfold.cli.command.ExitCode;
 import dev.pinfold.cli.command.Output;
 import dev.pinfold.cli.command.SizeText;
 import dev.pinfold.cli.command.Table;
 import java.util.Comparator;
 import java.util.Objects;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 
 /// `pinfold peer df`.
 @Command(
@@ -20,19 +17,16 @@ import picocli.CommandLine.Mixin;
     description =
         "Shows the peers' disk space, garbage collection, and when the fleet will be full.",
     footer = {"", "Examples:", "  pinfold peer df", "  pinfold peer df --json"})
-final class PeerDfCommand implements Callable<Integer> {
+final class PeerDfCommand extends ClientCommand {
   private static final int NAME_LEAST = 10;
 
-  @Mixin CommonOptions common = new CommonOptions();
-  @Mixin ServerOptions server = new ServerOptions();
-
   @Override
-  public Integer call() {
+  protected ExitCode run() {
     JsonNode fleet = Objects.requireNonNull(server.admin().ask("GET", "/v1/capacity", null));
     Output output = common.output();
     if (output.isJson()) {
       output.json(fleet);
-      return ExitCode.DONE.number();
+      return ExitCode.DONE;
     }
     try (Table table =
         output.table(
@@ -60,7 +54,7 @@ final class PeerDfCommand implements Callable<Integer> {
       output.line("forecast:  " + forecast(fleet, output));
       output.line("gc:        " + collection(fleet.path("gc")));
     }
-    return ExitCode.DONE.number();
+    return ExitCode.DONE;
   }
 
   private static void print(JsonNode peer, Table table) {

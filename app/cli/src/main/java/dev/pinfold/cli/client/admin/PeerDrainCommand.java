@@ -30,9 +30,9 @@ final class PeerDrainCommand extends PeerModeCommands.OnPeers {
   @Mixin WaitOptions waiting = new WaitOptions();
 
   @Override
-  public Integer call() throws InterruptedException {
+  protected ExitCode run() throws InterruptedException {
     waiting.start(common, server);
-    return super.call();
+    return super.run();
   }
 
   @Override

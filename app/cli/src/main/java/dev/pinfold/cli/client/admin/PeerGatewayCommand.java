@@ -2,10 +2,9 @@ package dev.pinfold.cli.client.admin;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.pinfold.cli.client.ApiClient;
+import dev.pinfold.cli.client.ClientCommand;
 import dev.pinfold.cli.client.PeerNames;
-import dev.pinfold.cli.client.ServerOptions;
 import dev.pinfold.cli.command.Column;
-import dev.pinfold.cli.command.CommonOptions;
 import dev.pinfold.cli.command.ExitCode;
 import dev.pinfold.cli.command.Json;
 import dev.pinfold.cli.command.Table;
@@ -13,11 +12,9 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -34,7 +31,7 @@ import picocli.CommandLine.Spec;
       "  pinfold peer gateway",
       "  pinfold peer gateway ams1 --approve http://10.0.0.7:8080"
     })
-final class PeerGatewayCommand implements Callable<Integer> {
+final class PeerGatewayCommand extends ClientCommand {
   private static final int NAME_LEAST = 10;
   private static final Duration POLL = Duration.ofMillis(200);
 
@@ -42,8 +39,6 @@ final class PeerGatewayCommand implements Callable<Integer> {
   private static final int POLLS_MAX = 50;
 
   @Spec @Nullable CommandSpec spec;
-  @Mixin CommonOptions common = new CommonOptions();
-  @Mixin ServerOptions server = new ServerOptions();
 
   @Parameters(paramLabel = "PEER", arity = "0..1", description = PeerCommand.PEER)
   @Nullable String peer;
@@ -63,7 +58,7 @@ final class PeerGatewayCommand implements Callable<Integer> {
   boolean auto;
 
   @Override
-  public Integer call() throws InterruptedException {
+  protected ExitCode run() throws InterruptedException {
     long changes = Stream.of(url != null, disable, auto).filter(given -> given).count();
     if (changes > (peer == null ? 0 : 1)) {
       throw new ParameterException(
@@ -94,7 +89,7 @@ final class PeerGatewayCommand implements Callable<Integer> {
                 Column.whole("SET BY"))) {
       gateways.forEach(gateway -> print(gateway, table));
     }
-    return ExitCode.DONE.number();
+    return ExitCode.DONE;
   }
 
   private List<JsonNode> list(ApiClient admin, String id) {

@@ -2,14 +2,11 @@ package dev.pinfold.cli.client.admin;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.pinfold.cli.client.ApiClient;
+import dev.pinfold.cli.client.ClientCommand;
 import dev.pinfold.cli.client.PeerNames;
-import dev.pinfold.cli.client.ServerOptions;
-import dev.pinfold.cli.command.CommonOptions;
 import dev.pinfold.cli.command.ExitCode;
 import java.util.Objects;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -21,9 +18,7 @@ import picocli.CommandLine.Parameters;
       "A collection deletes all unpinned blocks, except those of unavailable and unfinished pins."
     },
     footer = {"", "Examples:", "  pinfold peer gc rack-7", "  pinfold peer gc --pause"})
-final class PeerGcCommand implements Callable<Integer> {
-  @Mixin CommonOptions common = new CommonOptions();
-  @Mixin ServerOptions server = new ServerOptions();
+final class PeerGcCommand extends ClientCommand {
 
   @Parameters(paramLabel = "PEER", arity = "0..1", description = PeerCommand.PEER)
   String peer = "";
@@ -38,7 +33,7 @@ final class PeerGcCommand implements Callable<Integer> {
   boolean resume;
 
   @Override
-  public Integer call() {
+  protected ExitCode run() {
     if ((peer.isEmpty() ? 0 : 1) + (pause ? 1 : 0) + (resume ? 1 : 0) != 1) {
       throw common.usage("specify exactly one of PEER, --pause and --resume");
     }
@@ -52,7 +47,7 @@ final class PeerGcCommand implements Callable<Integer> {
       JsonNode started = post(admin, "/v1/peers/" + ApiClient.segment(id) + "/gc");
       common.output().thing(started, id, "requested a garbage collection on " + id);
     }
-    return ExitCode.DONE.number();
+    return ExitCode.DONE;
   }
 
   private static JsonNode post(ApiClient admin, String path) {

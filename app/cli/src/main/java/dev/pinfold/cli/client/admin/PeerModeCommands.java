@@ -2,19 +2,16 @@ package dev.pinfold.cli.client.admin;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.pinfold.cli.client.ApiClient;
+import dev.pinfold.cli.client.ClientCommand;
 import dev.pinfold.cli.client.PeerNames;
-import dev.pinfold.cli.client.ServerOptions;
-import dev.pinfold.cli.command.CommonOptions;
 import dev.pinfold.cli.command.ExitCode;
 import dev.pinfold.cli.command.Json;
 import dev.pinfold.cli.command.Output;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -90,9 +87,7 @@ final class PeerModeCommands {
   }
 
   /// A command on one or more peers.
-  abstract static class OnPeers implements Callable<Integer> {
-    @Mixin CommonOptions common = new CommonOptions();
-    @Mixin ServerOptions server = new ServerOptions();
+  abstract static class OnPeers extends ClientCommand {
 
     @Parameters(paramLabel = "PEER", arity = "1..*", description = PeerCommand.PEER)
     List<String> peers = List.of();
@@ -100,12 +95,12 @@ final class PeerModeCommands {
     abstract ExitCode run(Targets targets) throws InterruptedException;
 
     @Override
-    public Integer call() throws InterruptedException {
+    protected ExitCode run() throws InterruptedException {
       ApiClient admin = server.admin();
       PeerNames names = PeerNames.of(admin);
-      return run(new Targets(
-              admin, names, peers.stream().map(names::id).distinct().toList(), common.output()))
-          .number();
+      return run(
+          new Targets(
+              admin, names, peers.stream().map(names::id).distinct().toList(), common.output()));
     }
   }
 

@@ -2,18 +2,15 @@ package dev.pinfold.cli.client.admin;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.pinfold.cli.client.ApiClient;
+import dev.pinfold.cli.client.ClientCommand;
 import dev.pinfold.cli.client.PeerNames;
-import dev.pinfold.cli.client.ServerOptions;
 import dev.pinfold.cli.command.Column;
-import dev.pinfold.cli.command.CommonOptions;
 import dev.pinfold.cli.command.ExitCode;
 import dev.pinfold.cli.command.Json;
 import dev.pinfold.cli.command.Table;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -30,11 +27,8 @@ import picocli.CommandLine.Parameters;
       "  pinfold peer other-pins rack-7",
       "  pinfold peer other-pins rack-7 --remove CID"
     })
-final class PeerOtherPinsCommand implements Callable<Integer> {
+final class PeerOtherPinsCommand extends ClientCommand {
   private static final int REMOVALS = 100;
-
-  @Mixin CommonOptions common = new CommonOptions();
-  @Mixin ServerOptions server = new ServerOptions();
 
   @Parameters(paramLabel = "PEER", description = PeerCommand.PEER)
   String peer = "";
@@ -47,7 +41,7 @@ final class PeerOtherPinsCommand implements Callable<Integer> {
   List<String> remove = new ArrayList<>();
 
   @Override
-  public Integer call() {
+  protected ExitCode run() {
     ApiClient admin = server.admin();
     String path = "/v1/peers/" + ApiClient.segment(PeerNames.of(admin).id(peer)) + "/other-pins";
     if (!remove.isEmpty()) {
@@ -59,10 +53,10 @@ final class PeerOtherPinsCommand implements Callable<Integer> {
           path + "/list",
           pin -> table.row(pin, pin.path("cid").asText(), pin.path("mode").asText()));
     }
-    return ExitCode.DONE.number();
+    return ExitCode.DONE;
   }
 
-  private int remove(ApiClient admin, String path) {
+  private ExitCode remove(ApiClient admin, String path) {
     List<JsonNode> results = new ArrayList<>();
     try (Table table = common.output().table(Column.whole("CID"), Column.whole("RESULT"))) {
       for (int from = 0; from < remove.size(); from += REMOVALS) {
@@ -79,6 +73,6 @@ final class PeerOtherPinsCommand implements Callable<Integer> {
       }
     }
     boolean kept = results.stream().anyMatch(result -> result.hasNonNull("error"));
-    return (kept ? ExitCode.NOT_FOUND : ExitCode.DONE).number();
+    return kept ? ExitCode.NOT_FOUND : ExitCode.DONE;
   }
 }

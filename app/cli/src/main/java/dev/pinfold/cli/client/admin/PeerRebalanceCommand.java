@@ -2,10 +2,9 @@ package dev.pinfold.cli.client.admin;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.pinfold.cli.client.ApiClient;
+import dev.pinfold.cli.client.ClientCommand;
 import dev.pinfold.cli.client.PeerNames;
-import dev.pinfold.cli.client.ServerOptions;
 import dev.pinfold.cli.command.Column;
-import dev.pinfold.cli.command.CommonOptions;
 import dev.pinfold.cli.command.ExitCode;
 import dev.pinfold.cli.command.Json;
 import dev.pinfold.cli.command.Output;
@@ -14,7 +13,6 @@ import dev.pinfold.cli.command.SizeText;
 import dev.pinfold.cli.command.Table;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -34,11 +32,9 @@ import picocli.CommandLine.Option;
       "It succeeds when every eligible peer is within a tenth of the mean, or no allowed move"
           + " helps. It pauses while pins are under-replicated."
     })
-final class PeerRebalanceCommand implements Callable<Integer> {
+final class PeerRebalanceCommand extends ClientCommand {
   private static final String PATH = "/v1/rebalance";
 
-  @Mixin CommonOptions common = new CommonOptions();
-  @Mixin ServerOptions server = new ServerOptions();
   @Mixin WaitOptions waiting = new WaitOptions();
 
   @Option(
@@ -60,7 +56,7 @@ final class PeerRebalanceCommand implements Callable<Integer> {
   boolean stop;
 
   @Override
-  public Integer call() throws InterruptedException {
+  protected ExitCode run() throws InterruptedException {
     waiting.start(common, server);
     boolean wait = waiting.isRequested();
     if (Stream.of(dryRun, status, stop, continuous || rate != null).filter(given -> given).count()
@@ -77,7 +73,7 @@ final class PeerRebalanceCommand implements Callable<Integer> {
     Output output = common.output();
     if (dryRun) {
       printPlan(admin, output);
-      return ExitCode.DONE.number();
+      return ExitCode.DONE;
     }
 
     JsonNode job =
@@ -105,8 +101,7 @@ final class PeerRebalanceCommand implements Callable<Integer> {
     }
     String state = job.path("state").asText();
     output.thing(job, state, describe(job));
-    return (wait && (isActive(job) || state.equals("stopped")) ? ExitCode.NOT_FOUND : ExitCode.DONE)
-        .number();
+    return wait && (isActive(job) || state.equals("stopped")) ? ExitCode.NOT_FOUND : ExitCode.DONE;
   }
 
   private static boolean isActive(JsonNode job) {

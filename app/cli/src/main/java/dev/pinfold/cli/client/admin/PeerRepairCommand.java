@@ -2,16 +2,13 @@ package dev.pinfold.cli.client.admin;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.pinfold.cli.client.ApiClient;
+import dev.pinfold.cli.client.ClientCommand;
 import dev.pinfold.cli.client.PeerNames;
-import dev.pinfold.cli.client.ServerOptions;
-import dev.pinfold.cli.command.CommonOptions;
 import dev.pinfold.cli.command.ExitCode;
 import dev.pinfold.cli.command.Output;
 import dev.pinfold.cli.command.SizeText;
 import java.util.Objects;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /// `pinfold peer repair`.
@@ -19,9 +16,7 @@ import picocli.CommandLine.Option;
     name = "repair",
     description = "Shows the state of repairs, or overrides their suspension.",
     footer = {"", "Examples:", "  pinfold peer repair", "  pinfold peer repair --resume"})
-final class PeerRepairCommand implements Callable<Integer> {
-  @Mixin CommonOptions common = new CommonOptions();
-  @Mixin ServerOptions server = new ServerOptions();
+final class PeerRepairCommand extends ClientCommand {
 
   @Option(
       names = "--resume",
@@ -29,7 +24,7 @@ final class PeerRepairCommand implements Callable<Integer> {
   boolean resume;
 
   @Override
-  public Integer call() {
+  protected ExitCode run() {
     ApiClient admin = server.admin();
     JsonNode status =
         Objects.requireNonNull(
@@ -41,7 +36,7 @@ final class PeerRepairCommand implements Callable<Integer> {
     if (!output.isText()) {
       String state = suspended ? "suspended" : "not suspended";
       output.thing(status, state, state);
-      return ExitCode.DONE.number();
+      return ExitCode.DONE;
     }
     output.line("suspended:  " + (suspended ? "yes; override it with --resume" : "no"));
     PeerNames names = PeerNames.of(admin);
@@ -52,7 +47,7 @@ final class PeerRepairCommand implements Callable<Integer> {
             .formatted(
                 status.path("transfers").asLong(), SizeText.of(status.path("transfer_bytes"))));
     status.path("obstacles").forEach(each -> output.line("waiting:    " + describe(each)));
-    return ExitCode.DONE.number();
+    return ExitCode.DONE;
   }
 
   static String describe(JsonNode obstacle) {

@@ -2,18 +2,15 @@ package dev.pinfold.cli.client.admin;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.pinfold.cli.client.ApiClient;
+import dev.pinfold.cli.client.ClientCommand;
 import dev.pinfold.cli.client.PeerNames;
-import dev.pinfold.cli.client.ServerOptions;
-import dev.pinfold.cli.command.CommonOptions;
 import dev.pinfold.cli.command.ExitCode;
 import dev.pinfold.cli.command.Output;
 import dev.pinfold.cli.command.SizeText;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -27,9 +24,7 @@ import picocli.CommandLine.Parameters;
       "  pinfold peer scrub rack-7",
       "  pinfold peer scrub rack-7 --start"
     })
-final class PeerScrubCommand implements Callable<Integer> {
-  @Mixin CommonOptions common = new CommonOptions();
-  @Mixin ServerOptions server = new ServerOptions();
+final class PeerScrubCommand extends ClientCommand {
 
   @Parameters(paramLabel = "PEER", description = PeerCommand.PEER)
   String peer = "";
@@ -40,7 +35,7 @@ final class PeerScrubCommand implements Callable<Integer> {
   boolean start;
 
   @Override
-  public Integer call() {
+  protected ExitCode run() {
     ApiClient admin = server.admin();
     String id = PeerNames.of(admin).id(peer);
     String path = "/v1/peers/" + ApiClient.segment(id) + "/scrub";
@@ -67,6 +62,6 @@ final class PeerScrubCommand implements Callable<Integer> {
     } else {
       output.thing(scrub, id, id);
     }
-    return ExitCode.DONE.number();
+    return ExitCode.DONE;
   }
 }

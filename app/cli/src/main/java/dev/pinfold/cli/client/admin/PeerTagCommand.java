@@ -2,19 +2,16 @@ package dev.pinfold.cli.client.admin;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.pinfold.cli.client.ApiClient;
+import dev.pinfold.cli.client.ClientCommand;
 import dev.pinfold.cli.client.PeerNames;
-import dev.pinfold.cli.client.ServerOptions;
-import dev.pinfold.cli.command.CommonOptions;
 import dev.pinfold.cli.command.ExitCode;
 import dev.pinfold.cli.command.Json;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
-import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -29,9 +26,7 @@ import picocli.CommandLine.Parameters;
       "  pinfold peer tag ams1 --remove rack",
       "Replicas that no longer match their storage class or tier move to other peers."
     })
-final class PeerTagCommand implements Callable<Integer> {
-  @Mixin CommonOptions common = new CommonOptions();
-  @Mixin ServerOptions server = new ServerOptions();
+final class PeerTagCommand extends ClientCommand {
 
   @Parameters(index = "0", paramLabel = "PEER", description = PeerCommand.PEER)
   String peer = "";
@@ -51,7 +46,7 @@ final class PeerTagCommand implements Callable<Integer> {
   }
 
   @Override
-  public Integer call() {
+  protected ExitCode run() {
     if (added.isEmpty() && removed.isEmpty()) {
       throw common.usage("specify a tag as KEY=VALUE, or --remove KEY");
     }
@@ -74,6 +69,6 @@ final class PeerTagCommand implements Callable<Integer> {
         .output()
         .thing(
             result, id, names.shown(id) + ": " + (tags.isEmpty() ? "no tags" : describe(result)));
-    return ExitCode.DONE.number();
+    return ExitCode.DONE;
   }
 }

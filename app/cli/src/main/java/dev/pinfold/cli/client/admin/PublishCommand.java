@@ -2,10 +2,9 @@ package dev.pinfold.cli.client.admin;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.pinfold.cli.client.ApiClient;
-import dev.pinfold.cli.client.ServerOptions;
+import dev.pinfold.cli.client.ClientCommand;
 import dev.pinfold.cli.command.Column;
 import dev.pinfold.cli.command.CommandGroup;
-import dev.pinfold.cli.command.CommonOptions;
 import dev.pinfold.cli.command.ExitCode;
 import dev.pinfold.cli.command.Json;
 import dev.pinfold.cli.command.Subcommands;
@@ -13,11 +12,9 @@ import dev.pinfold.cli.command.Table;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -56,9 +53,7 @@ public final class PublishCommand {
         "  pinfold publish add archive --owner library --tag public",
         "  pinfold publish add everything --all"
       })
-  static final class Add implements Callable<Integer> {
-    @Mixin CommonOptions common = new CommonOptions();
-    @Mixin ServerOptions server = new ServerOptions();
+  static final class Add extends ClientCommand {
 
     @Parameters(paramLabel = "NAME", description = "The pinset's name, which is part of its URL.")
     String name = "";
@@ -73,7 +68,7 @@ public final class PublishCommand {
     boolean all;
 
     @Override
-    public Integer call() {
+    protected ExitCode run() {
       if (all != (owner == null && tag == null)) {
         throw common.usage("specify --owner, --tag or both, or else --all");
       }
@@ -87,7 +82,7 @@ public final class PublishCommand {
         String path = made.path("path").asText();
         common.output().thing(made, name, "published at " + path + " of the Pinning Service API");
       }
-      return ExitCode.DONE.number();
+      return ExitCode.DONE;
     }
   }
 
@@ -96,12 +91,10 @@ public final class PublishCommand {
       name = "ls",
       description = "Lists the published pinsets.",
       footer = {"", "Example:", "  pinfold publish ls"})
-  static final class Ls implements Callable<Integer> {
-    @Mixin CommonOptions common = new CommonOptions();
-    @Mixin ServerOptions server = new ServerOptions();
+  static final class Ls extends ClientCommand {
 
     @Override
-    public Integer call() {
+    protected ExitCode run() {
       JsonNode found = server.admin().ask("GET", PATH, null);
       try (Table table =
           common
@@ -124,7 +117,7 @@ public final class PublishCommand {
           }
         }
       }
-      return ExitCode.DONE.number();
+      return ExitCode.DONE;
     }
   }
 
@@ -133,18 +126,16 @@ public final class PublishCommand {
       name = "rm",
       description = "Stops publishing a pinset. Followers keep their pins.",
       footer = {"", "Example:", "  pinfold publish rm archive"})
-  static final class Rm implements Callable<Integer> {
-    @Mixin CommonOptions common = new CommonOptions();
-    @Mixin ServerOptions server = new ServerOptions();
+  static final class Rm extends ClientCommand {
 
     @Parameters(paramLabel = "NAME", description = "The pinset's name.")
     String name = "";
 
     @Override
-    public Integer call() {
+    protected ExitCode run() {
       server.admin().ask("DELETE", PATH + "/" + ApiClient.segment(name), null);
       common.output().note("unpublished " + name);
-      return ExitCode.DONE.number();
+      return ExitCode.DONE;
     }
   }
 }

@@ -1,13 +1,10 @@
 package dev.pinfold.cli.client.admin;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.pinfold.cli.client.ServerOptions;
-import dev.pinfold.cli.command.CommonOptions;
+import dev.pinfold.cli.client.ClientCommand;
 import dev.pinfold.cli.command.ExitCode;
 import java.util.Objects;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 
 /// `pinfold owner reopen-usage`.
 @Command(
@@ -19,12 +16,10 @@ import picocli.CommandLine.Mixin;
       "  pinfold owner reopen-usage",
       "Check the server's clock first: the amounts of today and all later days are discarded."
     })
-final class ReopenUsageCommand implements Callable<Integer> {
-  @Mixin CommonOptions common = new CommonOptions();
-  @Mixin ServerOptions server = new ServerOptions();
+final class ReopenUsageCommand extends ClientCommand {
 
   @Override
-  public Integer call() {
+  protected ExitCode run() {
     JsonNode response =
         Objects.requireNonNull(server.admin().ask("POST", "/v1/usage/reopen", null));
     boolean changed = response.path("reopened").asBoolean();
@@ -34,6 +29,6 @@ final class ReopenUsageCommand implements Callable<Integer> {
             response,
             Boolean.toString(changed),
             changed ? "reopened today and all later days" : "today is open; nothing was changed");
-    return ExitCode.DONE.number();
+    return ExitCode.DONE;
   }
 }

@@ -2,20 +2,17 @@ package dev.pinfold.cli.client.admin;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.pinfold.cli.client.ApiClient;
-import dev.pinfold.cli.client.ServerOptions;
+import dev.pinfold.cli.client.ClientCommand;
 import dev.pinfold.cli.command.Column;
 import dev.pinfold.cli.command.CommandGroup;
-import dev.pinfold.cli.command.CommonOptions;
 import dev.pinfold.cli.command.ExitCode;
 import dev.pinfold.cli.command.SizeText;
 import dev.pinfold.cli.command.Subcommands;
 import dev.pinfold.cli.command.Table;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.Callable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /// `pinfold tier`.
@@ -42,12 +39,10 @@ public final class TierCommand {
       name = "ls",
       description = "Lists the tiers with their peers and stored bytes.",
       footer = {"", "Example:", "  pinfold tier ls"})
-  static final class Ls implements Callable<Integer> {
-    @Mixin CommonOptions common = new CommonOptions();
-    @Mixin ServerOptions server = new ServerOptions();
+  static final class Ls extends ClientCommand {
 
     @Override
-    public Integer call() {
+    protected ExitCode run() {
       JsonNode response = Objects.requireNonNull(server.admin().ask("GET", "/v1/tiers", null));
       try (Table table =
           common
@@ -70,7 +65,7 @@ public final class TierCommand {
               SizeText.of(each.path("free_bytes")));
         }
       }
-      return ExitCode.DONE.number();
+      return ExitCode.DONE;
     }
   }
 
@@ -79,15 +74,13 @@ public final class TierCommand {
       name = "show",
       description = "Shows a pin's requested tiers and its replicas in each tier.",
       footer = {"", "Example:", "  pinfold tier show CID"})
-  static final class Show implements Callable<Integer> {
-    @Mixin CommonOptions common = new CommonOptions();
-    @Mixin ServerOptions server = new ServerOptions();
+  static final class Show extends ClientCommand {
 
     @Parameters(paramLabel = "CID", description = "A pinned CID.")
     String cid = "";
 
     @Override
-    public Integer call() {
+    protected ExitCode run() {
       JsonNode pin =
           Objects.requireNonNull(
               server.admin().ask("GET", "/v1/pins/" + ApiClient.segment(cid), null));
@@ -117,7 +110,7 @@ public final class TierCommand {
                   + (request.path("tier_inherited").asBoolean(true) ? "" : " (fixed)"));
         }
       }
-      return ExitCode.DONE.number();
+      return ExitCode.DONE;
     }
   }
 }

@@ -2,10 +2,9 @@ package dev.pinfold.cli.client.admin;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.pinfold.cli.client.ApiClient;
-import dev.pinfold.cli.client.ServerOptions;
+import dev.pinfold.cli.client.ClientCommand;
 import dev.pinfold.cli.command.Column;
 import dev.pinfold.cli.command.CommandGroup;
-import dev.pinfold.cli.command.CommonOptions;
 import dev.pinfold.cli.command.ExitCode;
 import dev.pinfold.cli.command.Json;
 import dev.pinfold.cli.command.Output;
@@ -16,12 +15,10 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -67,9 +64,7 @@ public final class TokenCommand {
         "  pinfold token create --join --tag region=eu --to join.token",
         "  pinfold token create --peer 12D3KooW... --to agent.token"
       })
-  static final class Create implements Callable<Integer> {
-    @Mixin CommonOptions common = new CommonOptions();
-    @Mixin ServerOptions server = new ServerOptions();
+  static final class Create extends ClientCommand {
 
     @Parameters(
         paramLabel = "OWNER",
@@ -145,7 +140,7 @@ public final class TokenCommand {
     @Nullable Path to;
 
     @Override
-    public Integer call() {
+    protected ExitCode run() {
       if (join || peer != null) {
         if (owner != null || right != null || (peer != null && (join || label != null))) {
           throw common.usage(
@@ -201,7 +196,7 @@ public final class TokenCommand {
                 + (owner == null ? label : owner)
                 + "; save it now, because the server stores only its hash");
       }
-      return ExitCode.DONE.number();
+      return ExitCode.DONE;
     }
   }
 
@@ -210,11 +205,8 @@ public final class TokenCommand {
       name = "ls",
       description = "Lists tokens. Secrets are not shown.",
       footer = {"", "Examples:", "  pinfold token ls alice", "  pinfold token ls"})
-  static final class Ls implements Callable<Integer> {
+  static final class Ls extends ClientCommand {
     private static final int LABEL_LEAST = 12;
-
-    @Mixin CommonOptions common = new CommonOptions();
-    @Mixin ServerOptions server = new ServerOptions();
 
     @Parameters(
         paramLabel = "OWNER",
@@ -223,7 +215,7 @@ public final class TokenCommand {
     @Nullable String owner;
 
     @Override
-    public Integer call() {
+    protected ExitCode run() {
       JsonNode found = server.admin().ask("GET", tokens(owner), null);
       Output output = common.output();
       try (Table table =
@@ -240,7 +232,7 @@ public final class TokenCommand {
           found.path("tokens").forEach(token -> row(table, token, output));
         }
       }
-      return ExitCode.DONE.number();
+      return ExitCode.DONE;
     }
 
     private static void row(Table table, JsonNode token, Output output) {
@@ -268,18 +260,16 @@ public final class TokenCommand {
       name = "rm",
       description = "Revokes a token.",
       footer = {"", "Example:", "  pinfold token rm 3fa1c09b77d2"})
-  static final class Rm implements Callable<Integer> {
-    @Mixin CommonOptions common = new CommonOptions();
-    @Mixin ServerOptions server = new ServerOptions();
+  static final class Rm extends ClientCommand {
 
     @Parameters(paramLabel = "ID", description = "The token ID, as shown by \"pinfold token ls\".")
     String id = "";
 
     @Override
-    public Integer call() {
+    protected ExitCode run() {
       server.admin().ask("DELETE", "/v1/tokens/" + ApiClient.segment(id), null);
       common.output().note("revoked token " + id);
-      return ExitCode.DONE.number();
+      return ExitCode.DONE;
     }
   }
 }

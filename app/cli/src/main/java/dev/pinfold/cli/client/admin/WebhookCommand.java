@@ -2,10 +2,9 @@ package dev.pinfold.cli.client.admin;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.pinfold.cli.client.ApiClient;
-import dev.pinfold.cli.client.ServerOptions;
+import dev.pinfold.cli.client.ClientCommand;
 import dev.pinfold.cli.command.Column;
 import dev.pinfold.cli.command.CommandGroup;
-import dev.pinfold.cli.command.CommonOptions;
 import dev.pinfold.cli.command.ExitCode;
 import dev.pinfold.cli.command.Json;
 import dev.pinfold.cli.command.Output;
@@ -15,12 +14,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -61,9 +58,7 @@ public final class WebhookCommand {
   }
 
   /// A command on one webhook.
-  abstract static class OfOne implements Callable<Integer> {
-    @Mixin CommonOptions common = new CommonOptions();
-    @Mixin ServerOptions server = new ServerOptions();
+  abstract static class OfOne extends ClientCommand {
 
     @Parameters(index = "0", paramLabel = "OWNER", description = "The owner of the webhook.")
     String owner = "";
@@ -93,11 +88,11 @@ public final class WebhookCommand {
     return body;
   }
 
-  private static int printSecret(JsonNode webhook, Output output, String note) {
+  private static ExitCode printSecret(JsonNode webhook, Output output, String note) {
     String secret = webhook.path("secret").asText();
     output.thing(webhook, webhook.path("id").asText(), secret);
     output.note(note + "; save the secret now, because it is not shown again");
-    return ExitCode.DONE.number();
+    return ExitCode.DONE;
   }
 
   @Command(
@@ -108,9 +103,7 @@ public final class WebhookCommand {
         "Examples:",
         "  pinfold webhook create alice https://example.org/hook --events pin.failed"
       })
-  static final class Create implements Callable<Integer> {
-    @Mixin CommonOptions common = new CommonOptions();
-    @Mixin ServerOptions server = new ServerOptions();
+  static final class Create extends ClientCommand {
 
     @Parameters(index = "0", paramLabel = "OWNER", description = "The owner of the events.")
     String owner = "";
@@ -129,7 +122,7 @@ public final class WebhookCommand {
     @Nullable String description;
 
     @Override
-    public Integer call() {
+    protected ExitCode run() {
       String body = Json.text(given("url", url, "events", events, "description", description));
       JsonNode webhook = Objects.requireNonNull(server.admin().ask("POST", path(owner), body));
       return printSecret(
@@ -141,9 +134,7 @@ public final class WebhookCommand {
       name = "ls",
       description = "Lists webhooks with their delivery state.",
       footer = {"", "Examples:", "  pinfold webhook ls", "  pinfold webhook ls alice"})
-  static final class Ls implements Callable<Integer> {
-    @Mixin CommonOptions common = new CommonOptions();
-    @Mixin ServerOptions server = new ServerOptions();
+  static final class Ls extends ClientCommand {
 
     @Parameters(
         paramLabel = "OWNER",
@@ -152,7 +143,7 @@ public final class WebhookCommand {
     @Nullable String owner;
 
     @Override
-    public Integer call() {
+    protected ExitCode run() {
       ApiClient admin = server.admin();
       String path = owner == null ? "/v1/webhooks" : path(owner);
       try (Table table =
@@ -174,7 +165,7 @@ public final class WebhookCommand {
           next = page.path("next").textValue();
         }
       }
-      return ExitCode.DONE.number();
+      return ExitCode.DONE;
     }
 
     private static void row(Table table, JsonNode webhook) {
@@ -216,7 +207,7 @@ public final class WebhookCommand {
     boolean disable;
 
     @Override
-    public Integer call() {
+    protected ExitCode run() {
       if (enable && disable) {
         throw common.usage("specify either --enable or --disable");
       }
@@ -228,7 +219,7 @@ public final class WebhookCommand {
         throw common.usage("specify at least one change, such as --url or --enable");
       }
       common.output().thing(ask("PATCH", "", body), id, "changed webhook " + id);
-      return ExitCode.DONE.number();
+      return ExitCode.DONE;
     }
   }
 
@@ -238,7 +229,7 @@ public final class WebhookCommand {
       footer = {"", "Examples:", "  pinfold webhook rotate alice wh_3f9c2a7e51d04b68"})
   static final class Rotate extends OfOne {
     @Override
-    public Integer call() {
+    protected ExitCode run() {
       return printSecret(
           ask("POST", "/rotate", null), common.output(), "rotated the secret of " + id);
     }
@@ -250,10 +241,10 @@ public final class WebhookCommand {
       footer = {"", "Examples:", "  pinfold webhook rm alice wh_3f9c2a7e51d04b68"})
   static final class Rm extends OfOne {
     @Override
-    public Integer call() {
+    protected ExitCode run() {
       server.admin().ask("DELETE", path(), null);
       common.output().thing(Json.object("id", id, "removed", true), id, "removed webhook " + id);
-      return ExitCode.DONE.number();
+      return ExitCode.DONE;
     }
   }
 }

@@ -24,11 +24,11 @@ final class WebhookDeliveryCommands {
       footer = {"", "Examples:", "  pinfold webhook test alice wh_3f9c2a7e51d04b68"})
   static final class Test extends WebhookCommand.OfOne {
     @Override
-    public Integer call() {
+    protected ExitCode run() {
       JsonNode queued = ask("POST", "/test", null);
       String message = queued.path("id").asText();
       common.output().thing(queued, message, "queued " + message);
-      return ExitCode.DONE.number();
+      return ExitCode.DONE;
     }
   }
 
@@ -50,7 +50,7 @@ final class WebhookDeliveryCommands {
     int limit = 100;
 
     @Override
-    public Integer call() {
+    protected ExitCode run() {
       if (limit < 1) {
         throw common.usage("--limit must be at least 1");
       }
@@ -83,7 +83,7 @@ final class WebhookDeliveryCommands {
           next = page.path("next").textValue();
         }
       }
-      return ExitCode.DONE.number();
+      return ExitCode.DONE;
     }
   }
 
@@ -112,7 +112,7 @@ final class WebhookDeliveryCommands {
     @Nullable String since;
 
     @Override
-    public Integer call() {
+    protected ExitCode run() {
       Map<String, Object> filter =
           WebhookCommand.given("id", message, "state", state, "since", since);
       if (filter.isEmpty()) {
@@ -121,7 +121,7 @@ final class WebhookDeliveryCommands {
       JsonNode result = ask("POST", "/replay", filter);
       String count = result.path("replayed").asText();
       common.output().thing(result, count, "messages queued again: " + count);
-      return ExitCode.DONE.number();
+      return ExitCode.DONE;
     }
   }
 }

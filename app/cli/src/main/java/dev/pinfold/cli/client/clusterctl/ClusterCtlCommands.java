@@ -2,6 +2,7 @@ package dev.pinfold.cli.client.clusterctl;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.pinfold.cli.client.ApiClient;
+import dev.pinfold.cli.client.ClientCommand;
 import dev.pinfold.cli.client.PeerNames;
 import dev.pinfold.cli.client.ServerOptions;
 import dev.pinfold.cli.client.pins.PinPrinter;
@@ -9,13 +10,11 @@ import dev.pinfold.cli.client.pins.PinRecoverCommand;
 import dev.pinfold.cli.client.pins.PinStatusCommand;
 import dev.pinfold.cli.command.Column;
 import dev.pinfold.cli.command.CommandGroup;
-import dev.pinfold.cli.command.CommonOptions;
 import dev.pinfold.cli.command.ExitCode;
 import dev.pinfold.cli.command.Output;
 import dev.pinfold.cli.command.Subcommands;
 import dev.pinfold.cli.command.Table;
 import java.util.List;
-import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -92,9 +91,7 @@ public final class ClusterCtlCommands {
       name = "recover",
       description = "Retries one failed pin, or all failed pins.",
       footer = {"", "Examples:", "  pinfold recover CID", "  pinfold recover"})
-  static final class Recover implements Callable<Integer> {
-    @Mixin CommonOptions common = new CommonOptions();
-    @Mixin ServerOptions server = new ServerOptions();
+  static final class Recover extends ClientCommand {
     @Mixin LocalOption local = new LocalOption();
 
     @Parameters(
@@ -104,10 +101,10 @@ public final class ClusterCtlCommands {
     @Nullable String cid;
 
     @Override
-    public Integer call() {
+    protected ExitCode run() {
       List<String> cids = cid == null ? List.of() : List.of(cid);
       PinRecoverCommand.recover(server, cids, infos(common.output()));
-      return ExitCode.DONE.number();
+      return ExitCode.DONE;
     }
   }
 
@@ -116,14 +113,12 @@ public final class ClusterCtlCommands {
       name = "id",
       description = "Shows the server's local peer, or else the server, as a cluster peer.",
       footer = {"", "Example:", "  pinfold id --enc json"})
-  static final class Id implements Callable<Integer> {
-    @Mixin CommonOptions common = new CommonOptions();
-    @Mixin ServerOptions server = new ServerOptions();
+  static final class Id extends ClientCommand {
 
     @Override
-    public Integer call() {
+    protected ExitCode run() {
       list("/id", server, common.output());
-      return ExitCode.DONE.number();
+      return ExitCode.DONE;
     }
   }
 
@@ -132,14 +127,12 @@ public final class ClusterCtlCommands {
       name = "ls",
       description = "Lists the peers.",
       footer = {"", "Example:", "  pinfold peers ls --enc json"})
-  static final class Peers implements Callable<Integer> {
-    @Mixin CommonOptions common = new CommonOptions();
-    @Mixin ServerOptions server = new ServerOptions();
+  static final class Peers extends ClientCommand {
 
     @Override
-    public Integer call() {
+    protected ExitCode run() {
       list("/peers", server, common.output());
-      return ExitCode.DONE.number();
+      return ExitCode.DONE;
     }
   }
 
@@ -170,9 +163,7 @@ public final class ClusterCtlCommands {
       description =
           "Removes a peer. Its pins are reallocated as their replication factors require.",
       footer = {"", "Example:", "  pinfold peers rm 12D3KooW..."})
-  static final class RemovePeer implements Callable<Integer> {
-    @Mixin CommonOptions common = new CommonOptions();
-    @Mixin ServerOptions server = new ServerOptions();
+  static final class RemovePeer extends ClientCommand {
 
     @Parameters(
         paramLabel = "PEER",
@@ -180,13 +171,13 @@ public final class ClusterCtlCommands {
     String peer = "";
 
     @Override
-    public Integer call() {
+    protected ExitCode run() {
       ApiClient cluster = server.cluster();
       PeerNames peers = PeerNames.ofCluster(cluster);
       String id = peers.id(peer);
       cluster.ask("DELETE", "/peers/" + ApiClient.segment(id), null);
       common.output().note("removed peer " + peers.shown(id));
-      return ExitCode.DONE.number();
+      return ExitCode.DONE;
     }
   }
 }

@@ -1,19 +1,16 @@
 package dev.pinfold.cli.client.clusterctl;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.pinfold.cli.client.ServerOptions;
+import dev.pinfold.cli.client.ClientCommand;
 import dev.pinfold.cli.command.Column;
 import dev.pinfold.cli.command.CommandGroup;
-import dev.pinfold.cli.command.CommonOptions;
 import dev.pinfold.cli.command.ExitCode;
 import dev.pinfold.cli.command.Output;
 import dev.pinfold.cli.command.Subcommands;
 import dev.pinfold.cli.command.Table;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /// `pinfold ipfs`: operations on the IPFS daemons of all peers, named as in ipfs-cluster-ctl.
@@ -40,11 +37,8 @@ final class DaemonCommands {
       description =
           "Runs garbage collection to remove unpinned blocks. Waits for the slowest daemon.",
       footer = {"", "Example:", "  pinfold ipfs gc --json"})
-  static final class Collect implements Callable<Integer> {
+  static final class Collect extends ClientCommand {
     private static final int ERROR_LEAST = 20;
-
-    @Mixin CommonOptions common = new CommonOptions();
-    @Mixin ServerOptions server = new ServerOptions();
 
     @Option(
         names = "--local",
@@ -52,12 +46,12 @@ final class DaemonCommands {
     boolean local;
 
     @Override
-    public Integer call() {
+    protected ExitCode run() {
       JsonNode freed = server.cluster().ask("POST", "/ipfs/gc?local=" + local, null);
       Output output = common.output();
       if (freed == null || output.isJson()) {
         output.json(freed == null ? List.of() : freed);
-        return ExitCode.DONE.number();
+        return ExitCode.DONE;
       }
       boolean failed = false;
       try (Table table =
@@ -74,7 +68,7 @@ final class DaemonCommands {
               error);
         }
       }
-      return (failed ? ExitCode.FAILED : ExitCode.DONE).number();
+      return failed ? ExitCode.FAILED : ExitCode.DONE;
     }
   }
 }

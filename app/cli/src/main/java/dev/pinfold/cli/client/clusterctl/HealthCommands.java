@@ -2,10 +2,9 @@ package dev.pinfold.cli.client.clusterctl;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.pinfold.cli.client.ApiClient;
-import dev.pinfold.cli.client.ServerOptions;
+import dev.pinfold.cli.client.ClientCommand;
 import dev.pinfold.cli.command.Column;
 import dev.pinfold.cli.command.CommandGroup;
-import dev.pinfold.cli.command.CommonOptions;
 import dev.pinfold.cli.command.ExitCode;
 import dev.pinfold.cli.command.Json;
 import dev.pinfold.cli.command.Output;
@@ -18,11 +17,9 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -54,9 +51,7 @@ final class HealthCommands {
       name = "graph",
       description = "Prints the peer connection graph in Graphviz dot format.",
       footer = {"", "Example:", "  pinfold health graph | dot -Tsvg > cluster.svg"})
-  static final class Graph implements Callable<Integer> {
-    @Mixin CommonOptions common = new CommonOptions();
-    @Mixin ServerOptions server = new ServerOptions();
+  static final class Graph extends ClientCommand {
 
     @Option(
         names = {"-f", "--file"},
@@ -69,7 +64,7 @@ final class HealthCommands {
     boolean all;
 
     @Override
-    public Integer call() throws IOException {
+    protected ExitCode run() throws IOException {
       JsonNode graph = server.cluster().ask("GET", "/health/graph", null);
       Output output = common.output();
       List<String> lines =
@@ -85,7 +80,7 @@ final class HealthCommands {
           out.commit();
         }
       }
-      return ExitCode.DONE.number();
+      return ExitCode.DONE;
     }
 
     /// Renders the graph. Peer names are untrusted; JSON quoting is also valid in dot.
@@ -94,18 +89,15 @@ final class HealthCommands {
       graph
           .path("id_to_peername")
           .properties()
-          .forEach(
-              peer ->
-                  lines.add("  " + Json.text(peer.getKey()) + " [label=" + peer.getValue() + "];"));
+          .forEach(peer ->
+              lines.add("  " + Json.text(peer.getKey()) + " [label=" + peer.getValue() + "];"));
       for (String links : new String[] {"cluster_links", "ipfs_links"}) {
         graph
             .path(links)
             .properties()
-            .forEach(
-                from ->
-                    from.getValue()
-                        .forEach(
-                            to -> lines.add("  " + Json.text(from.getKey()) + " -> " + to + ";")));
+            .forEach(from ->
+                from.getValue()
+                    .forEach(to -> lines.add("  " + Json.text(from.getKey()) + " -> " + to + ";")));
       }
       lines.add("}");
       return lines;
@@ -117,9 +109,7 @@ final class HealthCommands {
       name = "metrics",
       description = "Shows the latest value of a metric per peer, or lists the metric names.",
       footer = {"", "Examples:", "  pinfold health metrics", "  pinfold health metrics freespace"})
-  static final class Metrics implements Callable<Integer> {
-    @Mixin CommonOptions common = new CommonOptions();
-    @Mixin ServerOptions server = new ServerOptions();
+  static final class Metrics extends ClientCommand {
 
     @Parameters(
         paramLabel = "NAME",
@@ -128,12 +118,12 @@ final class HealthCommands {
     @Nullable String name;
 
     @Override
-    public Integer call() {
+    protected ExitCode run() {
       String path = "/monitor/metrics" + (name == null ? "" : "/" + ApiClient.segment(name));
       JsonNode found = server.cluster().ask("GET", path, null);
       Output output = common.output();
       if (found == null) {
-        return ExitCode.DONE.number();
+        return ExitCode.DONE;
       }
       if (output.isJson()) {
         output.json(found);
@@ -142,7 +132,7 @@ final class HealthCommands {
       } else {
         metrics(found, output);
       }
-      return ExitCode.DONE.number();
+      return ExitCode.DONE;
     }
 
     private static void metrics(JsonNode found, Output output) {
@@ -165,17 +155,15 @@ final class HealthCommands {
       name = "alerts",
       description = "Lists peers that have stopped sending heartbeats.",
       footer = {"", "Example:", "  pinfold health alerts"})
-  static final class Alerts implements Callable<Integer> {
-    @Mixin CommonOptions common = new CommonOptions();
-    @Mixin ServerOptions server = new ServerOptions();
+  static final class Alerts extends ClientCommand {
 
     @Override
-    public Integer call() {
+    protected ExitCode run() {
       JsonNode found = server.cluster().ask("GET", "/health/alerts", null);
       Output output = common.output();
       if (found == null || output.isJson()) {
         output.line(Json.text(found));
-        return ExitCode.DONE.number();
+        return ExitCode.DONE;
       }
       try (Table table =
           output.table(Column.whole("PEER"), Column.whole("METRIC"), Column.whole("SINCE"))) {
@@ -187,7 +175,7 @@ final class HealthCommands {
               output.time(alert.path("triggered_at").asText()));
         }
       }
-      return ExitCode.DONE.number();
+      return ExitCode.DONE;
     }
   }
 }

@@ -3,10 +3,10 @@ package dev.pinfold.cli.client.pins;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.cli.client.ApiClient;
+import dev.pinfold.cli.client.ClientCommand;
 import dev.pinfold.cli.client.PinPaths;
-import dev.pinfold.cli.client.ServerOptions;
 import dev.pinfold.cli.command.Column;
-import dev.pinfold.cli.command.CommonOptions;
+import dev.pinfold.cli.command.ExitCode;
 import dev.pinfold.cli.command.Output;
 import dev.pinfold.cli.command.Table;
 import dev.pinfold.cli.command.Watching;
@@ -16,7 +16,6 @@ import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.Callable;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -42,7 +41,7 @@ import picocli.CommandLine.Parameters;
       "job_begun, job_stopped, feed_changed, webhook_created, webhook_changed,",
       "webhook_removed, webhook_replayed, denied_pin_removed."
     })
-public final class EventsCommand implements Callable<Integer> {
+public final class EventsCommand extends ClientCommand {
 
   private static final int PAGE = 1_000;
   private static final int TEXT_LEAST = 8;
@@ -52,9 +51,6 @@ public final class EventsCommand implements Callable<Integer> {
 
   /// Matches the actors of pin events that the audit log describes.
   private static final Pattern ACTOR = Pattern.compile("(token|job|import):[0-9a-f]+");
-
-  @Mixin CommonOptions common = new CommonOptions();
-  @Mixin ServerOptions server = new ServerOptions();
 
   @Parameters(
       paramLabel = "CID",
@@ -107,7 +103,7 @@ public final class EventsCommand implements Callable<Integer> {
   int limit;
 
   @Override
-  public Integer call() throws InterruptedException {
+  protected ExitCode run() throws InterruptedException {
     if (limit < 1) {
       throw common.usage("--limit must be at least 1");
     }

@@ -2,17 +2,14 @@ package dev.pinfold.cli.client.pins;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.pinfold.cli.client.ApiClient;
-import dev.pinfold.cli.client.ServerOptions;
+import dev.pinfold.cli.client.ClientCommand;
 import dev.pinfold.cli.command.Column;
-import dev.pinfold.cli.command.CommonOptions;
 import dev.pinfold.cli.command.ExitCode;
 import dev.pinfold.cli.command.Output;
 import dev.pinfold.cli.command.Table;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /// `pinfold pin access`.
@@ -20,15 +17,13 @@ import picocli.CommandLine.Parameters;
     name = "access",
     description = "Shows the number and last time of a pin's gateway reads.",
     footer = {"", "Example:", "  pinfold pin access CID"})
-final class PinAccessCommand implements Callable<Integer> {
-  @Mixin CommonOptions common = new CommonOptions();
-  @Mixin ServerOptions server = new ServerOptions();
+final class PinAccessCommand extends ClientCommand {
 
   @Parameters(paramLabel = "CID", arity = "1..*", description = "The pinned CIDs.")
   List<String> cids = List.of();
 
   @Override
-  public Integer call() {
+  protected ExitCode run() {
     ApiClient admin = server.admin();
     Output output = common.output();
     try (Table table =
@@ -47,6 +42,6 @@ final class PinAccessCommand implements Callable<Integer> {
                 : "never");
       }
     }
-    return ExitCode.DONE.number();
+    return ExitCode.DONE;
   }
 }

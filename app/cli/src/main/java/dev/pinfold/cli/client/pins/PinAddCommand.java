@@ -2,10 +2,9 @@ package dev.pinfold.cli.client.pins;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.pinfold.cli.client.ApiClient;
+import dev.pinfold.cli.client.ClientCommand;
 import dev.pinfold.cli.client.PeerNames;
 import dev.pinfold.cli.client.PinPaths;
-import dev.pinfold.cli.client.ServerOptions;
-import dev.pinfold.cli.command.CommonOptions;
 import dev.pinfold.cli.command.ExitCode;
 import dev.pinfold.cli.command.Json;
 import java.util.LinkedHashMap;
@@ -13,7 +12,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -34,10 +32,8 @@ import picocli.CommandLine.Parameters;
       "  pinfold pin add --server https://pins.example.org --token-file alice.token CID",
       "  pinfold pin add --track --keep 3 /ipns/example.org"
     })
-final class PinAddCommand implements Callable<Integer> {
+final class PinAddCommand extends ClientCommand {
 
-  @Mixin CommonOptions common = new CommonOptions();
-  @Mixin ServerOptions server = new ServerOptions();
   @Mixin PinWaitOptions waiting = new PinWaitOptions();
   @Mixin TrackOptions tracking = new TrackOptions();
 
@@ -122,7 +118,7 @@ final class PinAddCommand implements Callable<Integer> {
   @Nullable String owner;
 
   @Override
-  public Integer call() throws InterruptedException {
+  protected ExitCode run() throws InterruptedException {
     if (track) {
       return track();
     }
@@ -132,7 +128,7 @@ final class PinAddCommand implements Callable<Integer> {
     waiting.start(common, server);
     OwnerRequests own = OwnerRequests.connect(server);
     if (own != null) {
-      return addAsOwner(own).number();
+      return addAsOwner(own);
     }
     ApiClient cluster = server.cluster();
     Map<String, @Nullable Object> options = options(cluster);
@@ -142,7 +138,7 @@ final class PinAddCommand implements Callable<Integer> {
       JsonNode pin = cluster.ask("POST", path + PinPaths.query(options), null);
       code = waiting.print(cluster, pin, "pinned", common, code);
     }
-    return code.number();
+    return code;
   }
 
   private ExitCode addAsOwner(OwnerRequests own) throws InterruptedException {
@@ -160,7 +156,7 @@ final class PinAddCommand implements Callable<Integer> {
     return code;
   }
 
-  private int track() {
+  private ExitCode track() {
     if (mode != null || expireIn != null || waiting.wait) {
       throw common.usage("--track cannot be combined with --mode, --expire-in or --wait");
     }
@@ -177,7 +173,7 @@ final class PinAddCommand implements Callable<Integer> {
       String id = tracked.path("id").asText();
       common.output().thing(tracked, id, "tracking " + tracked.path("path").asText() + " as " + id);
     }
-    return ExitCode.DONE.number();
+    return ExitCode.DONE;
   }
 
   /// Returns the options that requests and tracked names have in common in the admin API.

@@ -2,15 +2,14 @@ package dev.pinfold.cli.client.pins;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.pinfold.cli.client.ApiClient;
+import dev.pinfold.cli.client.ClientCommand;
 import dev.pinfold.cli.client.ListOptions;
-import dev.pinfold.cli.client.ServerOptions;
 import dev.pinfold.cli.command.Column;
-import dev.pinfold.cli.command.CommonOptions;
+import dev.pinfold.cli.command.ExitCode;
 import dev.pinfold.cli.command.Table;
 import dev.pinfold.cli.command.Watching;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -34,10 +33,7 @@ import picocli.CommandLine.Parameters;
       "  pinfold pin ls --health unavailable",
       "  pinfold pin ls CID --json"
     })
-final class PinListCommand implements Callable<Integer> {
-
-  @Mixin CommonOptions common = new CommonOptions();
-  @Mixin ServerOptions server = new ServerOptions();
+final class PinListCommand extends ClientCommand {
 
   @Option(
       names = "--filter",
@@ -63,7 +59,7 @@ final class PinListCommand implements Callable<Integer> {
   @Nullable String cid;
 
   @Override
-  public Integer call() throws InterruptedException {
+  protected ExitCode run() throws InterruptedException {
     if (cid != null && labels.areGiven()) {
       throw common.usage("a CID cannot be combined with --tag or --priority");
     }

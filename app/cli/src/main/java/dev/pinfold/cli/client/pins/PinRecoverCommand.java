@@ -2,15 +2,13 @@ package dev.pinfold.cli.client.pins;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.pinfold.cli.client.ApiClient;
+import dev.pinfold.cli.client.ClientCommand;
 import dev.pinfold.cli.client.PinPaths;
 import dev.pinfold.cli.client.ServerOptions;
-import dev.pinfold.cli.command.CommonOptions;
 import dev.pinfold.cli.command.ExitCode;
 import java.util.List;
-import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -19,10 +17,7 @@ import picocli.CommandLine.Parameters;
     name = "recover",
     description = "Retries failed pins and unpins.",
     footer = {"", "Examples:", "  pinfold pin recover CID", "  pinfold pin recover --all"})
-public final class PinRecoverCommand implements Callable<Integer> {
-
-  @Mixin CommonOptions common = new CommonOptions();
-  @Mixin ServerOptions server = new ServerOptions();
+public final class PinRecoverCommand extends ClientCommand {
 
   @Option(names = "--all", description = "Retry all failed pins.")
   boolean all;
@@ -31,12 +26,12 @@ public final class PinRecoverCommand implements Callable<Integer> {
   List<String> cids = List.of();
 
   @Override
-  public Integer call() {
+  protected ExitCode run() {
     if (all == !cids.isEmpty()) {
       throw common.usage("specify either CIDs or --all");
     }
     recover(server, cids, new PinPrinter(common.output())::info);
-    return ExitCode.DONE.number();
+    return ExitCode.DONE;
   }
 
   /// Retries the given CIDs, or all failed pins if the list is empty.

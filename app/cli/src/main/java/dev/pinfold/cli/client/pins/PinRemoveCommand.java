@@ -2,12 +2,10 @@ package dev.pinfold.cli.client.pins;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.pinfold.cli.client.ApiClient;
+import dev.pinfold.cli.client.ClientCommand;
 import dev.pinfold.cli.client.PinPaths;
-import dev.pinfold.cli.client.ServerOptions;
-import dev.pinfold.cli.command.CommonOptions;
 import dev.pinfold.cli.command.ExitCode;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -17,24 +15,22 @@ import picocli.CommandLine.Parameters;
     name = "rm",
     description = "Unpins CIDs or the targets of paths.",
     footer = {"", "Example:", "  pinfold pin rm CID"})
-final class PinRemoveCommand implements Callable<Integer> {
+final class PinRemoveCommand extends ClientCommand {
 
-  @Mixin CommonOptions common = new CommonOptions();
-  @Mixin ServerOptions server = new ServerOptions();
   @Mixin PinWaitOptions waiting = new PinWaitOptions();
 
   @Parameters(paramLabel = "CID", arity = "1..*", description = "CIDs or paths.")
   List<String> cids = List.of();
 
   @Override
-  public Integer call() throws InterruptedException {
+  protected ExitCode run() throws InterruptedException {
     waiting.start(common, server);
     OwnerRequests own = OwnerRequests.connect(server);
     if (own != null) {
       // An owner cannot see a pin without a request, so there is nothing to wait for.
       PinPrinter printer = new PinPrinter(common.output());
       cids.forEach(cid -> own.require(cid).forEach(found -> printer.removed(own.remove(found))));
-      return ExitCode.DONE.number();
+      return ExitCode.DONE;
     }
     ApiClient cluster = server.cluster();
     ExitCode code = ExitCode.DONE;
@@ -45,6 +41,6 @@ final class PinRemoveCommand implements Callable<Integer> {
               known -> cluster.ask("DELETE", PinPaths.of(known), null));
       code = waiting.print(cluster, pin, "unpinned", common, code);
     }
-    return code.number();
+    return code;
   }
 }

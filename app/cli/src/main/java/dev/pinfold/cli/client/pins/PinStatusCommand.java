@@ -2,14 +2,13 @@ package dev.pinfold.cli.client.pins;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.pinfold.cli.client.ApiClient;
+import dev.pinfold.cli.client.ClientCommand;
 import dev.pinfold.cli.client.ListOptions;
 import dev.pinfold.cli.client.PinPaths;
-import dev.pinfold.cli.client.ServerOptions;
-import dev.pinfold.cli.command.CommonOptions;
+import dev.pinfold.cli.command.ExitCode;
 import dev.pinfold.cli.command.Watching;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -34,10 +33,7 @@ import picocli.CommandLine.Parameters;
       "With an owner's token, it shows the status of that owner's requests: queued, pinning,"
           + " pinned or failed."
     })
-public class PinStatusCommand implements Callable<Integer> {
-
-  @Mixin public CommonOptions common = new CommonOptions();
-  @Mixin ServerOptions server = new ServerOptions();
+public class PinStatusCommand extends ClientCommand {
 
   @Option(
       names = "--filter",
@@ -54,7 +50,7 @@ public class PinStatusCommand implements Callable<Integer> {
   List<String> cids = List.of();
 
   @Override
-  public final Integer call() throws InterruptedException {
+  protected final ExitCode run() throws InterruptedException {
     if (!cids.isEmpty() && labels.areGiven()) {
       throw common.usage("CIDs cannot be combined with --tag or --priority");
     }

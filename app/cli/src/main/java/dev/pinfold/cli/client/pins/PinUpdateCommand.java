@@ -2,14 +2,12 @@ package dev.pinfold.cli.client.pins;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.pinfold.cli.client.ApiClient;
+import dev.pinfold.cli.client.ClientCommand;
 import dev.pinfold.cli.client.PinPaths;
-import dev.pinfold.cli.client.ServerOptions;
-import dev.pinfold.cli.command.CommonOptions;
 import dev.pinfold.cli.command.ExitCode;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -23,10 +21,8 @@ import picocli.CommandLine.Parameters;
         "Pins a new version of pinned content. The new pin copies the options of the old one"
             + " and reuses its blocks. The old pin is kept.",
     footer = {"", "Example:", "  pinfold pin update OLD NEW && pinfold pin rm OLD"})
-final class PinUpdateCommand implements Callable<Integer> {
+final class PinUpdateCommand extends ClientCommand {
 
-  @Mixin CommonOptions common = new CommonOptions();
-  @Mixin ServerOptions server = new ServerOptions();
   @Mixin PinWaitOptions waiting = new PinWaitOptions();
 
   @Parameters(index = "0", paramLabel = "OLD", description = "The CID that is pinned.")
@@ -60,7 +56,7 @@ final class PinUpdateCommand implements Callable<Integer> {
   @Nullable String expireIn;
 
   @Override
-  public Integer call() throws InterruptedException {
+  protected ExitCode run() throws InterruptedException {
     waiting.start(common, server);
     ApiClient cluster = server.cluster();
     String from = PinArguments.cid(old, server);
@@ -76,6 +72,6 @@ final class PinUpdateCommand implements Callable<Integer> {
     options.put("tag", tags);
     options.put("priority", priority);
     JsonNode pin = cluster.ask("POST", PinPaths.of(to) + PinPaths.query(options), null);
-    return waiting.print(cluster, pin, "pinned", common, ExitCode.DONE).number();
+    return waiting.print(cluster, pin, "pinned", common, ExitCode.DONE);
   }
 }

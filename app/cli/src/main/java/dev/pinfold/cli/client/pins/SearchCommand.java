@@ -2,10 +2,9 @@ package dev.pinfold.cli.client.pins;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.pinfold.cli.client.ApiClient;
+import dev.pinfold.cli.client.ClientCommand;
 import dev.pinfold.cli.client.PinPaths;
-import dev.pinfold.cli.client.ServerOptions;
 import dev.pinfold.cli.command.Column;
-import dev.pinfold.cli.command.CommonOptions;
 import dev.pinfold.cli.command.ExitCode;
 import dev.pinfold.cli.command.Json;
 import dev.pinfold.cli.command.Output;
@@ -14,7 +13,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -32,11 +30,9 @@ import picocli.CommandLine.Parameters;
       "  pinfold search holiday 2024",
       "  pinfold search --owner alice --meta kind=video --tag public"
     })
-public final class SearchCommand implements Callable<Integer> {
+public final class SearchCommand extends ClientCommand {
   private static final int PAGE = 1_000;
 
-  @Mixin CommonOptions common = new CommonOptions();
-  @Mixin ServerOptions server = new ServerOptions();
   @Mixin LabelOptions labels = new LabelOptions();
 
   @Parameters(
@@ -67,7 +63,7 @@ public final class SearchCommand implements Callable<Integer> {
   int limit;
 
   @Override
-  public Integer call() {
+  protected ExitCode run() {
     Map<String, @Nullable Object> query = labels.parameters();
     query.put("q", String.join(" ", words));
     query.put("owner", owner);
@@ -101,11 +97,11 @@ public final class SearchCommand implements Callable<Integer> {
     output.flush();
     if (left == limit) {
       output.note("no pin matches");
-      return ExitCode.NOT_FOUND.number();
+      return ExitCode.NOT_FOUND;
     }
     if (query.get("cursor") != null) {
       output.note("more results are available: raise --limit");
     }
-    return ExitCode.DONE.number();
+    return ExitCode.DONE;
   }
 }

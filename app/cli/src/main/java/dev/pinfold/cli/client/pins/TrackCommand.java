@@ -2,10 +2,9 @@ package dev.pinfold.cli.client.pins;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.pinfold.cli.client.ApiClient;
-import dev.pinfold.cli.client.ServerOptions;
+import dev.pinfold.cli.client.ClientCommand;
 import dev.pinfold.cli.command.Column;
 import dev.pinfold.cli.command.CommandGroup;
-import dev.pinfold.cli.command.CommonOptions;
 import dev.pinfold.cli.command.ExitCode;
 import dev.pinfold.cli.command.Json;
 import dev.pinfold.cli.command.Output;
@@ -14,7 +13,6 @@ import dev.pinfold.cli.command.Table;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -50,9 +48,7 @@ public final class TrackCommand {
   }
 
   /// A command on one tracked name.
-  abstract static class OfOne implements Callable<Integer> {
-    @Mixin CommonOptions common = new CommonOptions();
-    @Mixin ServerOptions server = new ServerOptions();
+  abstract static class OfOne extends ClientCommand {
 
     @Parameters(paramLabel = "ID", description = "The ID of the tracked name, from `track ls`.")
     String id = "";
@@ -61,9 +57,9 @@ public final class TrackCommand {
       return server.admin().ask(method, PATH + "/" + ApiClient.segment(id) + rest, body);
     }
 
-    int print(@Nullable JsonNode name, String text) {
+    ExitCode print(@Nullable JsonNode name, String text) {
       common.output().thing(Objects.requireNonNull(name), id, text);
-      return ExitCode.DONE.number();
+      return ExitCode.DONE;
     }
   }
 
@@ -71,9 +67,7 @@ public final class TrackCommand {
       name = "ls",
       description = "Lists tracked names with their current version and last error.",
       footer = {"", "Examples:", "  pinfold track ls", "  pinfold track ls alice"})
-  static final class Ls implements Callable<Integer> {
-    @Mixin CommonOptions common = new CommonOptions();
-    @Mixin ServerOptions server = new ServerOptions();
+  static final class Ls extends ClientCommand {
 
     @Parameters(
         paramLabel = "OWNER",
@@ -82,7 +76,7 @@ public final class TrackCommand {
     @Nullable String owner;
 
     @Override
-    public Integer call() {
+    protected ExitCode run() {
       ApiClient admin = server.admin();
       String path = PATH + (owner == null ? "?" : "?owner=" + ApiClient.encode(owner) + "&");
       try (Table table =
@@ -113,7 +107,7 @@ public final class TrackCommand {
           next = page.path("next").textValue();
         }
       }
-      return ExitCode.DONE.number();
+      return ExitCode.DONE;
     }
   }
 
@@ -123,7 +117,7 @@ public final class TrackCommand {
       footer = {"", "Examples:", "  pinfold track show 0000000201f3a9c27e51"})
   static final class Show extends OfOne {
     @Override
-    public Integer call() {
+    protected ExitCode run() {
       JsonNode name = Objects.requireNonNull(ask("GET", "", null));
       List<String> lines = new ArrayList<>();
       for (String field : List.of("path", "owner", "status", "interval", "keep")) {
@@ -148,7 +142,7 @@ public final class TrackCommand {
         return print(name, "");
       }
       lines.forEach(output::line);
-      return ExitCode.DONE.number();
+      return ExitCode.DONE;
     }
 
     private static String line(String label, String value) {
@@ -172,7 +166,7 @@ public final class TrackCommand {
     @Mixin TrackOptions options = new TrackOptions();
 
     @Override
-    public Integer call() {
+    protected ExitCode run() {
       if (options.fields().isEmpty()) {
         throw common.usage("specify --interval or --keep");
       }
@@ -186,7 +180,7 @@ public final class TrackCommand {
       footer = {"", "Examples:", "  pinfold track refresh 0000000201f3a9c27e51"})
   static final class Refresh extends OfOne {
     @Override
-    public Integer call() {
+    protected ExitCode run() {
       return print(ask("POST", "/refresh", null), "scheduled a resolution of " + id);
     }
   }
@@ -200,7 +194,7 @@ public final class TrackCommand {
     boolean unpin;
 
     @Override
-    public Integer call() {
+    protected ExitCode run() {
       JsonNode left = ask("DELETE", "?unpin=" + unpin, null);
       if (left != null) {
         return print(
@@ -208,7 +202,7 @@ public final class TrackCommand {
       }
       String text = "stopped tracking " + id + (unpin ? " and unpinned it" : "; its pins stay");
       common.output().thing(Json.object("id", id, "removed", true), id, text);
-      return ExitCode.DONE.number();
+      return ExitCode.DONE;
     }
   }
 }

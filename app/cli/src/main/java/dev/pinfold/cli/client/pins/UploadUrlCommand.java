@@ -2,14 +2,12 @@ package dev.pinfold.cli.client.pins;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.pinfold.base.SizeText;
-import dev.pinfold.cli.client.ServerOptions;
-import dev.pinfold.cli.command.CommonOptions;
+import dev.pinfold.cli.client.ClientCommand;
 import dev.pinfold.cli.command.ExitCode;
 import dev.pinfold.cli.command.Json;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -25,10 +23,7 @@ import picocli.CommandLine.Option;
       "  pinfold upload-url --owner alice --bytes-max 100MiB --expire-in 1h",
       "  curl -F file=@photo.jpg \"$(pinfold upload-url --bytes-max 10MiB)\""
     })
-public final class UploadUrlCommand implements Callable<Integer> {
-
-  @Mixin CommonOptions common = new CommonOptions();
-  @Mixin ServerOptions server = new ServerOptions();
+public final class UploadUrlCommand extends ClientCommand {
 
   @Option(
       names = "--bytes-max",
@@ -64,7 +59,7 @@ public final class UploadUrlCommand implements Callable<Integer> {
   boolean wrap;
 
   @Override
-  public Integer call() {
+  protected ExitCode run() {
     long bytes = SizeText.parse(bytesMax);
     if (bytes < 1) {
       throw common.usage("--bytes-max must be a size such as 100MiB");
@@ -82,6 +77,6 @@ public final class UploadUrlCommand implements Callable<Integer> {
         Objects.requireNonNull(server.admin().ask("POST", "/v1/upload-urls", Json.text(body)));
     String url = created.path("url").asText();
     common.output().thing(created, url, url);
-    return ExitCode.DONE.number();
+    return ExitCode.DONE;
   }
 }

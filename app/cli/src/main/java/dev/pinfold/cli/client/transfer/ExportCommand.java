@@ -3,8 +3,7 @@ package dev.pinfold.cli.client.transfer;
 import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
-import dev.pinfold.cli.client.ServerOptions;
-import dev.pinfold.cli.command.CommonOptions;
+import dev.pinfold.cli.client.ClientCommand;
 import dev.pinfold.cli.command.ExitCode;
 import dev.pinfold.cli.command.Output;
 import dev.pinfold.cli.command.OutputFile;
@@ -16,10 +15,8 @@ import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -39,13 +36,10 @@ import picocli.CommandLine.Parameters;
       "The server keeps running during the export. FILE is created only if the export"
           + " completes."
     })
-public final class ExportCommand implements Callable<Integer> {
+public final class ExportCommand extends ClientCommand {
 
   /// The prefix of the last line of a complete state export.
   private static final String END = "{\"end\":";
-
-  @Mixin CommonOptions common = new CommonOptions();
-  @Mixin ServerOptions server = new ServerOptions();
 
   @Option(
       names = "--all",
@@ -61,7 +55,7 @@ public final class ExportCommand implements Callable<Integer> {
   @Nullable Path file;
 
   @Override
-  public Integer call() throws IOException {
+  protected ExitCode run() throws IOException {
     Output output = common.output();
     Path target = file;
     long lines = 0;
@@ -91,7 +85,7 @@ public final class ExportCommand implements Callable<Integer> {
       throw cutOff(e);
     }
     output.note(String.format(all ? "%,d lines exported" : "%,d pins exported", lines));
-    return ExitCode.DONE.number();
+    return ExitCode.DONE;
   }
 
   private static ProblemException cutOff(IOException e) {

@@ -2,10 +2,9 @@ package dev.pinfold.cli.client.transfer;
 
 import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.cli.client.ClientCommand;
 import dev.pinfold.cli.client.PeerNames;
 import dev.pinfold.cli.client.PinPaths;
-import dev.pinfold.cli.client.ServerOptions;
-import dev.pinfold.cli.command.CommonOptions;
 import dev.pinfold.cli.command.ExitCode;
 import dev.pinfold.cli.command.Input;
 import dev.pinfold.cli.command.Json;
@@ -16,7 +15,6 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
@@ -51,10 +49,8 @@ import picocli.CommandLine.Parameters;
       "",
       "To put millions of pins into a new server, \"pinfold load\" is faster."
     })
-public final class ImportCommand implements Callable<Integer> {
+public final class ImportCommand extends ClientCommand {
 
-  @Mixin CommonOptions common = new CommonOptions();
-  @Mixin ServerOptions server = new ServerOptions();
   @Mixin ImportOptions lines = new ImportOptions();
 
   @Parameters(
@@ -79,7 +75,7 @@ public final class ImportCommand implements Callable<Integer> {
   @Nullable TakeoverOptions takeover;
 
   @Override
-  public Integer call() throws IOException, InterruptedException {
+  protected ExitCode run() throws IOException, InterruptedException {
     TakeoverOptions from = takeover;
     if (files.isEmpty() == (from == null)) {
       throw common.usage("specify either files (- for standard input) or a cluster with --from");
@@ -94,7 +90,7 @@ public final class ImportCommand implements Callable<Integer> {
       if (written != null) {
         written.commit();
       }
-      return code.number();
+      return code;
     }
   }
 

@@ -5,18 +5,15 @@ import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.cli.client.ApiClient;
-import dev.pinfold.cli.client.ServerOptions;
-import dev.pinfold.cli.command.CommonOptions;
+import dev.pinfold.cli.client.ClientCommand;
 import dev.pinfold.cli.command.ExitCode;
 import dev.pinfold.cli.command.Json;
 import dev.pinfold.cli.command.Output;
 import dev.pinfold.cli.command.Progress;
 import java.util.Locale;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -44,7 +41,7 @@ import picocli.CommandLine.Parameters;
           + " A migration continues if this command is interrupted or the server restarts. After"
           + " \"finalise\", set \"store\" in the configuration to the target store."
     })
-public final class MigrateCommand implements Callable<Integer> {
+public final class MigrateCommand extends ClientCommand {
 
   private static final String PATH = "/v1/move";
   private static final long LOOK_EVERY_MILLIS = 500;
@@ -64,9 +61,6 @@ public final class MigrateCommand implements Callable<Integer> {
       return name().toLowerCase(Locale.ROOT);
     }
   }
-
-  @Mixin CommonOptions common = new CommonOptions();
-  @Mixin ServerOptions server = new ServerOptions();
 
   @Parameters(
       arity = "0..1",
@@ -102,7 +96,7 @@ public final class MigrateCommand implements Callable<Integer> {
   boolean noWait;
 
   @Override
-  public Integer call() throws InterruptedException {
+  protected ExitCode run() throws InterruptedException {
     Output output = common.output();
     ApiClient api = server.admin();
     String target = to;
@@ -126,10 +120,10 @@ public final class MigrateCommand implements Callable<Integer> {
                 ? api.ask("GET", PATH, null)
                 : api.ask("POST", PATH + "/" + told, null);
     print(present(status), output);
-    return ExitCode.DONE.number();
+    return ExitCode.DONE;
   }
 
-  private int begin(ApiClient api, String target, int limit, Output output)
+  private ExitCode begin(ApiClient api, String target, int limit, Output output)
       throws InterruptedException {
     String expected = from;
     String body = Json.text(Json.object("to", target, "rate", limit));
@@ -158,7 +152,7 @@ public final class MigrateCommand implements Callable<Integer> {
                 : String.format(
                     "%,d pins can be migrated from %s to %s",
                     found.path("pins").asLong(), serving, target));
-        return ExitCode.DONE.number();
+        return ExitCode.DONE;
       }
     }
     JsonNode status = present(api.ask("POST", PATH, body));
@@ -166,7 +160,7 @@ public final class MigrateCommand implements Callable<Integer> {
       status = follow(api, status, output);
     }
     print(status, output);
-    return ExitCode.DONE.number();
+    return ExitCode.DONE;
   }
 
   /// Shows progress until the target is ready or the migration is paused or aborted.
