@@ -3,7 +3,6 @@ package dev.pinfold.cli.backup;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.pinfold.cli.client.ClientCommand;
 import dev.pinfold.cli.command.ExitCode;
-import java.util.Objects;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -29,9 +28,7 @@ final class ContentStartNewCommand extends ClientCommand {
           "the server will stop using the previous backup, and export all pins again; add --yes to"
               + " confirm");
     }
-    JsonNode status =
-        Objects.requireNonNull(
-            server.admin().ask("POST", ContentStatusCommand.PATH + "/start-new", null));
+    JsonNode status = server.admin().send("POST", ContentStatusCommand.PATH + "/start-new", null);
     String to = status.path("to").asText();
     common.output().thing(status, to, "started a new content backup in " + to);
     return ExitCode.DONE;

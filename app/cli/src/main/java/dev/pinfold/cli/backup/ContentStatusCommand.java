@@ -8,7 +8,6 @@ import dev.pinfold.cli.command.ExitCode;
 import dev.pinfold.cli.command.Output;
 import dev.pinfold.cli.command.SizeText;
 import java.time.Duration;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -40,7 +39,7 @@ final class ContentStatusCommand extends ClientCommand {
   }
 
   static JsonNode ask(ApiClient admin) {
-    return Objects.requireNonNull(admin.ask("GET", PATH, null));
+    return admin.get(PATH);
   }
 
   private boolean showBackup() {
@@ -55,9 +54,7 @@ final class ContentStatusCommand extends ClientCommand {
   }
 
   private boolean showPin(String root) {
-    JsonNode pin =
-        Objects.requireNonNull(
-            server.admin().ask("GET", PATH + "/pins/" + ApiClient.segment(root), null));
+    JsonNode pin = server.admin().get(PATH + "/pins/" + ApiClient.segment(root));
     String state = pin.path("state").asText();
     Output output = common.output();
     output.thing(

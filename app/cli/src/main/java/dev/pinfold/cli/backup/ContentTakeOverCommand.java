@@ -7,7 +7,6 @@ import dev.pinfold.cli.client.ApiClient;
 import dev.pinfold.cli.client.ClientCommand;
 import dev.pinfold.cli.command.ExitCode;
 import java.time.Duration;
-import java.util.Objects;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -50,8 +49,7 @@ final class ContentTakeOverCommand extends ClientCommand {
   private static JsonNode takeOver(ApiClient admin) throws InterruptedException {
     for (int attempt = 1; ; attempt++) {
       try {
-        return Objects.requireNonNull(
-            admin.ask("POST", ContentStatusCommand.PATH + "/take-over", null));
+        return admin.send("POST", ContentStatusCommand.PATH + "/take-over", null);
       } catch (ProblemException e) {
         if (!e.problem().code().equals(ErrorCodes.BACKUP_IN_USE) || attempt == ATTEMPTS_MAX) {
           throw e;

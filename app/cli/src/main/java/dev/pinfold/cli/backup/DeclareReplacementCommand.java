@@ -3,7 +3,6 @@ package dev.pinfold.cli.backup;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.pinfold.cli.client.ClientCommand;
 import dev.pinfold.cli.command.ExitCode;
-import java.util.Objects;
 import picocli.CommandLine.Command;
 
 /// `pinfold backup declare-replacement`.
@@ -20,8 +19,7 @@ final class DeclareReplacementCommand extends ClientCommand {
 
   @Override
   protected ExitCode run() {
-    JsonNode response =
-        Objects.requireNonNull(server.admin().ask("POST", "/v1/backup/declare-replacement", null));
+    JsonNode response = server.admin().send("POST", "/v1/backup/declare-replacement", null);
     boolean changed = response.path("was_copy").asBoolean();
     common
         .output()

@@ -3,7 +3,6 @@ package dev.pinfold.cli.backup;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.pinfold.cli.client.ClientCommand;
 import dev.pinfold.cli.command.ExitCode;
-import java.util.Objects;
 import picocli.CommandLine.Command;
 
 /// `pinfold backup release-unpins`.
@@ -20,8 +19,7 @@ final class ReleaseCommand extends ClientCommand {
 
   @Override
   protected ExitCode run() {
-    JsonNode answer =
-        Objects.requireNonNull(server.admin().ask("POST", "/v1/backup/release-unpins", null));
+    JsonNode answer = server.admin().send("POST", "/v1/backup/release-unpins", null);
     String waiting = answer.path("unpins_waiting").asText();
     common
         .output()

@@ -10,7 +10,6 @@ import dev.pinfold.cli.client.ClientCommand;
 import dev.pinfold.cli.command.ExitCode;
 import dev.pinfold.cli.command.Output;
 import java.util.Locale;
-import java.util.Objects;
 import picocli.CommandLine.Command;
 
 /// `pinfold backup status`.
@@ -26,7 +25,7 @@ import picocli.CommandLine.Command;
 final class StatusCommand extends ClientCommand {
 
   static JsonNode ask(ApiClient admin) {
-    return Objects.requireNonNull(admin.ask("GET", "/v1/backup", null));
+    return admin.get("/v1/backup");
   }
 
   @Override

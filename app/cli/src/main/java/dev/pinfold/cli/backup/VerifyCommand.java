@@ -138,10 +138,7 @@ final class VerifyCommand extends ClientCommand {
   }
 
   private void byServer(ApiClient admin) throws InterruptedException {
-    long number =
-        Objects.requireNonNull(admin.ask("POST", "/v1/backup/verify", null))
-            .path("verification")
-            .asLong();
+    long number = admin.send("POST", "/v1/backup/verify", null).path("verification").asLong();
     JsonNode status;
     do {
       Thread.sleep(LOOK);

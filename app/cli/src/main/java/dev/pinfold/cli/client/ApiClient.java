@@ -5,7 +5,9 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import dev.pinfold.base.Backoff;
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.PathSegment;
+import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.cli.command.Interruption;
 import dev.pinfold.cli.command.Json;
@@ -88,7 +90,11 @@ public final class ApiClient {
   public JsonNode send(String method, String path, @Nullable Object body) {
     JsonNode response = ask(method, path, body == null ? null : Json.text(body));
     if (response == null) {
-      throw new ProblemException(new ErrorResponses(access).otherApi());
+      throw new ProblemException(
+          Problem.of(
+              Problem.Kind.UNAVAILABLE,
+              ErrorCodes.EMPTY_ANSWER,
+              "the server returned an empty response"));
     }
     return response;
   }

@@ -27,11 +27,8 @@ public record PeerNames(Map<String, String> names) {
   /// Loads the peers from the admin API.
   public static PeerNames of(ApiClient admin) {
     Map<String, String> names = new LinkedHashMap<>();
-    JsonNode found = admin.ask("GET", "/v1/peers", null);
-    if (found != null) {
-      found
-          .path("peers")
-          .forEach(peer -> names.put(peer.path("id").asText(), peer.path("name").asText()));
+    for (JsonNode peer : admin.get("/v1/peers").path("peers")) {
+      names.put(peer.path("id").asText(), peer.path("name").asText());
     }
     return new PeerNames(names);
   }

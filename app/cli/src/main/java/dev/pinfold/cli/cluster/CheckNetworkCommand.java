@@ -9,7 +9,6 @@ import dev.pinfold.cli.command.Table;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -43,10 +42,7 @@ final class CheckNetworkCommand extends ClientCommand {
   protected ExitCode run() {
     ApiClient admin = server.admin();
     List<String> nodes = new ArrayList<>();
-    Objects.requireNonNull(admin.ask("GET", "/v1/network", null))
-        .path("nodes")
-        .fieldNames()
-        .forEachRemaining(nodes::add);
+    admin.get("/v1/network").path("nodes").fieldNames().forEachRemaining(nodes::add);
     List<String> sources = select(from, nodes);
     List<String> targets = select(to, nodes);
     if (from != null && from.equals(to)) {
@@ -94,7 +90,7 @@ final class CheckNetworkCommand extends ClientCommand {
     String path =
         "/v1/network/check?from=%s&to=%s&bandwidth=%s"
             .formatted(ApiClient.encode(source), ApiClient.encode(target), !latencyOnly);
-    return Objects.requireNonNull(admin.ask("POST", path, null)).path("measurements");
+    return admin.send("POST", path, null).path("measurements");
   }
 
   private static void print(JsonNode one, Table table, List<String> problems) {

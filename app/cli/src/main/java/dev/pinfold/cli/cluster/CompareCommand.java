@@ -6,7 +6,6 @@ import dev.pinfold.cli.client.ClientCommand;
 import dev.pinfold.cli.command.ExitCode;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Objects;
 import picocli.CommandLine.Command;
 
 /// `pinfold cluster compare`.
@@ -26,7 +25,7 @@ final class CompareCommand extends ClientCommand {
   @Override
   protected ExitCode run() throws InterruptedException {
     ApiClient admin = server.admin();
-    JsonNode status = Objects.requireNonNull(admin.ask("POST", "/v1/cluster/compare", null));
+    JsonNode status = admin.send("POST", "/v1/cluster/compare", null);
     Instant begun = Instant.parse(status.path("comparison").asText());
     while (status.path("alerts").isEmpty() && !isOver(status, begun)) {
       Thread.sleep(LOOK);

@@ -4,9 +4,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.pinfold.cli.client.ApiClient;
 import dev.pinfold.cli.client.ClientCommand;
 import dev.pinfold.cli.command.ExitCode;
+import dev.pinfold.cli.command.Json;
 import dev.pinfold.cli.command.Output;
 import dev.pinfold.node.config.MemberAddress;
-import java.util.Objects;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -20,9 +20,8 @@ final class MemberCommands {
   /// The base class of commands that send one change to the admin API.
   abstract static class Change extends ClientCommand {
 
-    JsonNode ask(String method, String path, String name, @Nullable String body) {
-      return Objects.requireNonNull(
-          server.admin().ask(method, "/v1/cluster/" + path + ApiClient.segment(name), body));
+    JsonNode ask(String method, String path, String name, @Nullable Object body) {
+      return server.admin().send(method, "/v1/cluster/" + path + ApiClient.segment(name), body);
     }
 
     ExitCode done(JsonNode status, String name, String text) {
@@ -45,7 +44,7 @@ final class MemberCommands {
     protected ExitCode run() {
       MemberAddress added = MemberAddress.of(member);
       JsonNode status =
-          ask("PUT", "members/", added.name(), "{\"address\":\"" + added.address() + "\"}");
+          ask("PUT", "members/", added.name(), Json.object("address", added.address()));
       String all =
           status
               .path("members")
@@ -82,9 +81,7 @@ final class MemberCommands {
 
   /// Removes a member, prints the result and returns the exit code.
   static ExitCode remove(ApiClient admin, String name, Output output) {
-    JsonNode status =
-        Objects.requireNonNull(
-            admin.ask("DELETE", "/v1/cluster/members/" + ApiClient.segment(name), null));
+    JsonNode status = admin.send("DELETE", "/v1/cluster/members/" + ApiClient.segment(name), null);
     int left = status.path("members").size();
     output.thing(
         status,

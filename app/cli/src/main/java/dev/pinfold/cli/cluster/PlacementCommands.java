@@ -9,7 +9,6 @@ import dev.pinfold.cli.command.Output;
 import dev.pinfold.cli.command.SizeText;
 import java.time.Duration;
 import java.util.Map;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -26,12 +25,11 @@ final class PlacementCommands {
   abstract static class Placing extends ClientCommand {
 
     JsonNode ask(String method, String path) {
-      return Objects.requireNonNull(server.admin().ask(method, "/v1/shards" + path, null));
+      return server.admin().send(method, "/v1/shards" + path, null);
     }
 
     JsonNode ask(String method, String path, Map<String, ?> body) {
-      return Objects.requireNonNull(
-          server.admin().ask(method, "/v1/shards" + path, Json.text(body)));
+      return server.admin().send(method, "/v1/shards" + path, body);
     }
 
     /// Prints the steps of a plan.

@@ -8,7 +8,6 @@ import dev.pinfold.cli.command.ExitCode;
 import dev.pinfold.cli.command.Output;
 import dev.pinfold.cli.command.SizeText;
 import dev.pinfold.cli.command.Table;
-import java.util.Objects;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -30,8 +29,7 @@ final class ShardsCommand extends ClientCommand {
   boolean nodes;
 
   static JsonNode ask(ApiClient admin, long from, int limit) {
-    return Objects.requireNonNull(
-        admin.ask("GET", "/v1/shards?from=" + from + "&limit=" + limit, null));
+    return admin.get("/v1/shards?from=" + from + "&limit=" + limit);
   }
 
   @Override

@@ -13,7 +13,6 @@ import dev.pinfold.cli.command.Table;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 
@@ -25,7 +24,7 @@ import picocli.CommandLine.Command;
 final class StatusCommand extends ClientCommand {
 
   static JsonNode ask(ApiClient admin) {
-    return Objects.requireNonNull(admin.ask("GET", "/v1/cluster", null));
+    return admin.get("/v1/cluster");
   }
 
   /// Returns the status, or null if the server's pins are not replicated.

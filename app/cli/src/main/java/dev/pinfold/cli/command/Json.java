@@ -33,14 +33,13 @@ public final class Json {
   public static void preload() {
     Thread.ofPlatform()
         .daemon()
-        .start(
-            () -> {
-              try {
-                FACTORY.createParser(new byte[0]).close();
-              } catch (IOException e) {
-                throw new UncheckedIOException(e);
-              }
-            });
+        .start(() -> {
+          try {
+            FACTORY.createParser(new byte[0]).close();
+          } catch (IOException e) {
+            throw new UncheckedIOException(e);
+          }
+        });
   }
 
   /// Builds an ordered map from alternating names and values.
@@ -50,6 +49,18 @@ public final class Json {
       object.put((String) namesAndValues[i], namesAndValues[i + 1]);
     }
     return object;
+  }
+
+  /// Builds a request body from alternating names and values, without the null values.
+  public static Map<String, Object> given(@Nullable Object... namesAndValues) {
+    Map<String, Object> body = new LinkedHashMap<>();
+    for (int i = 0; i < namesAndValues.length; i += 2) {
+      Object value = namesAndValues[i + 1];
+      if (value != null) {
+        body.put(String.valueOf(namesAndValues[i]), value);
+      }
+    }
+    return body;
   }
 
   /// Returns the components of a public record as an ordered map, to which more can be added.

@@ -6,7 +6,6 @@ import dev.pinfold.cli.command.CommandGroup;
 import dev.pinfold.cli.command.Output;
 import dev.pinfold.cli.command.Subcommands;
 import java.util.List;
-import java.util.Objects;
 import picocli.CommandLine;
 
 /// `pinfold feed`.
@@ -36,8 +35,7 @@ public final class FeedCommand {
   }
 
   static JsonNode ask(ApiClient admin, String method, String feed, String rest) {
-    return Objects.requireNonNull(
-        admin.ask(method, "/v1/feeds/" + ApiClient.segment(feed) + rest, null));
+    return admin.send(method, "/v1/feeds/" + ApiClient.segment(feed) + rest, null);
   }
 
   /// What a feed does, and how far it is.

@@ -64,7 +64,7 @@ record LedgerReport(List<String> columns, List<JsonNode> rows, @Nullable String 
     List<String> columns = Objects.requireNonNull(COLUMNS.get(question));
     List<JsonNode> rows = new ArrayList<>();
     String query = "/v1/usage?limit=1000&from=" + first + "&to=" + last + "&daily=" + daily;
-    JsonNode head = Objects.requireNonNull(admin.ask("GET", query, null));
+    JsonNode head = admin.get(query);
     for (JsonNode page = head; ; ) {
       for (JsonNode owner : page.path("owners")) {
         Iterable<JsonNode> totals =
@@ -85,7 +85,7 @@ record LedgerReport(List<String> columns, List<JsonNode> rows, @Nullable String 
       if (!page.hasNonNull("next")) {
         break;
       }
-      page = Objects.requireNonNull(admin.ask("GET", query + "&after=" + page.path("next"), null));
+      page = admin.get(query + "&after=" + page.path("next"));
     }
     String amount =
         switch (question) {

@@ -9,7 +9,6 @@ import dev.pinfold.cli.command.Output;
 import dev.pinfold.cli.command.Table;
 import dev.pinfold.cli.command.Watching;
 import java.util.Map;
-import java.util.Objects;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -24,9 +23,7 @@ final class ListCommand extends ClientCommand {
   @Override
   protected ExitCode run() throws InterruptedException {
     ApiClient admin = server.admin();
-    return watching.run(
-        common,
-        () -> print(Objects.requireNonNull(admin.ask("GET", "/v1/feeds", null)).path("feeds")));
+    return watching.run(common, () -> print(admin.get("/v1/feeds").path("feeds")));
   }
 
   private void print(JsonNode feeds) {

@@ -2,7 +2,6 @@ package dev.pinfold.cli.volume;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.pinfold.base.ErrorCodes;
-import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.cli.client.ClientCommand;
 import dev.pinfold.cli.command.ExitCode;
@@ -65,14 +64,8 @@ final class CheckpointCommand extends ClientCommand {
   }
 
   private void ask(Output output, boolean isMember) {
-    JsonNode made = server.admin().ask("POST", "/v1/checkpoints", null);
-    if (made == null) {
-      throw new ProblemException(
-          Problem.of(
-              Problem.Kind.UNAVAILABLE,
-              ErrorCodes.EMPTY_ANSWER,
-              "the server returned an empty response"));
-    }
+    JsonNode made = server.admin().send("POST", "/v1/checkpoints", null);
+
     if (output.isJson()) {
       output.json(made);
     } else {

@@ -8,7 +8,6 @@ import dev.pinfold.cli.command.ExitCode;
 import dev.pinfold.cli.command.Subcommands;
 import dev.pinfold.cli.command.Table;
 import java.util.List;
-import java.util.Objects;
 import java.util.stream.Collectors;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -45,7 +44,7 @@ public final class ClassCommand {
 
     @Override
     protected ExitCode run() {
-      JsonNode response = Objects.requireNonNull(server.admin().ask("GET", "/v1/classes", null));
+      JsonNode response = server.admin().get("/v1/classes");
       try (Table table =
           common
               .output()

@@ -5,7 +5,6 @@ import dev.pinfold.cli.client.ApiClient;
 import dev.pinfold.cli.client.ClientCommand;
 import dev.pinfold.cli.command.ExitCode;
 import dev.pinfold.cli.command.Json;
-import java.util.Objects;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -29,10 +28,10 @@ public final class ConfirmClockCommand extends ClientCommand {
   @Override
   protected ExitCode run() {
     ApiClient admin = server.admin();
-    JsonNode clock = Objects.requireNonNull(admin.ask("GET", PATH, null));
+    JsonNode clock = admin.get(PATH);
     String time = clock.path("time").asText();
     if (yes) {
-      clock = Objects.requireNonNull(admin.ask("PUT", PATH, Json.text(Json.object("time", time))));
+      clock = admin.send("PUT", PATH, Json.object("time", time));
     }
     boolean confirmed = clock.path("confirmed").asBoolean();
     common

@@ -16,7 +16,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -52,7 +51,7 @@ public final class DenylistCommand {
   }
 
   private static JsonNode get(ApiClient admin, String rest) {
-    return Objects.requireNonNull(admin.ask("GET", "/v1/denylist" + rest, null));
+    return admin.get("/v1/denylist" + rest);
   }
 
   private static String rule(JsonNode denial) {
@@ -159,9 +158,7 @@ public final class DenylistCommand {
       long requests = 0;
       for (int from = 0; from < cids.size(); from += REMOVALS) {
         List<String> batch = cids.subList(from, Math.min(cids.size(), from + REMOVALS));
-        JsonNode removed =
-            Objects.requireNonNull(
-                admin.ask("POST", "/v1/denylist/removals", Json.text(Json.object("cids", batch))));
+        JsonNode removed = admin.send("POST", "/v1/denylist/removals", Json.object("cids", batch));
         pins += removed.path("pins").asLong();
         requests += removed.path("requests").asLong();
       }

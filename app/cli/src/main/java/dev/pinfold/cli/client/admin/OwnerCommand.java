@@ -14,7 +14,6 @@ import dev.pinfold.cli.command.Subcommands;
 import dev.pinfold.cli.command.Table;
 import dev.pinfold.cli.command.Watching;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
@@ -124,18 +123,14 @@ public final class OwnerCommand {
     JsonNode page;
     do {
       page =
-          admin.ask(
-              "GET",
+          admin.get(
               "/v1/owners?"
                   + (counts ? "counts=true&" : "")
                   + "limit="
                   + PAGE
                   + "&after="
-                  + ApiClient.encode(after),
-              null);
-      if (page == null) {
-        return;
-      }
+                  + ApiClient.encode(after));
+
       for (JsonNode owner : page.path("owners")) {
         if (!visit.test(owner)) {
           return;
@@ -196,11 +191,7 @@ public final class OwnerCommand {
     @Nullable String coldAfter;
 
     Map<String, Object> body(CommonOptions common) {
-      Map<String, Object> body = new LinkedHashMap<>();
-      Long pins = pinsMax;
-      if (pins != null) {
-        body.put("pins_max", pins);
-      }
+      Map<String, Object> body = Json.given("pins_max", pinsMax);
       if (bytesMax != null) {
         long bytes = dev.pinfold.base.SizeText.parse(bytesMax);
         if (bytes < 0) {
@@ -208,27 +199,13 @@ public final class OwnerCommand {
         }
         body.put("bytes_max", bytes);
       }
-      Integer requests = requestsPerSecond;
-      if (requests != null) {
-        body.put("requests_per_second", requests);
-      }
-      if (storageClass != null) {
-        body.put("class", storageClass);
-      }
+      body.putAll(Json.given("requests_per_second", requestsPerSecond, "class", storageClass));
       if (allowedClasses != null) {
         body.put(
             "allowed_classes",
             allowedClasses.isEmpty() ? List.of() : List.of(allowedClasses.split(",", -1)));
       }
-      if (tier != null) {
-        body.put("tier", tier);
-      }
-      if (warmAfter != null) {
-        body.put("warm_after", warmAfter);
-      }
-      if (coldAfter != null) {
-        body.put("cold_after", coldAfter);
-      }
+      body.putAll(Json.given("tier", tier, "warm_after", warmAfter, "cold_after", coldAfter));
       return body;
     }
   }
@@ -248,10 +225,7 @@ public final class OwnerCommand {
     protected ExitCode run() {
       Map<String, Object> body = quota.body(common);
       body.put("name", owner);
-      JsonNode made = server.admin().ask("POST", "/v1/owners", Json.text(body));
-      if (made != null) {
-        print(common.output(), made);
-      }
+      print(common.output(), server.admin().send("POST", "/v1/owners", body));
       return ExitCode.DONE;
     }
   }
@@ -296,10 +270,7 @@ public final class OwnerCommand {
 
     @Override
     protected ExitCode run() {
-      JsonNode found = server.admin().ask("GET", "/v1/owners/" + ApiClient.segment(owner), null);
-      if (found != null) {
-        print(common.output(), found);
-      }
+      print(common.output(), server.admin().get("/v1/owners/" + ApiClient.segment(owner)));
       return ExitCode.DONE;
     }
   }
@@ -336,11 +307,9 @@ public final class OwnerCommand {
         throw common.usage(
             "specify --pins-max, --bytes-max, --requests-per-second, --class, --allow-classes, --tier, --warm-after, --cold-after, or one of --suspend and --resume");
       }
-      JsonNode changed =
-          server.admin().ask("PATCH", "/v1/owners/" + ApiClient.segment(owner), Json.text(body));
-      if (changed != null) {
-        print(common.output(), changed);
-      }
+      print(
+          common.output(),
+          server.admin().send("PATCH", "/v1/owners/" + ApiClient.segment(owner), body));
       return ExitCode.DONE;
     }
   }

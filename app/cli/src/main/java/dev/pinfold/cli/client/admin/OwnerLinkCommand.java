@@ -4,9 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.pinfold.cli.client.ApiClient;
 import dev.pinfold.cli.client.ClientCommand;
 import dev.pinfold.cli.command.ExitCode;
-import dev.pinfold.cli.command.Json;
 import java.util.Map;
-import java.util.Objects;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -42,13 +40,12 @@ final class OwnerLinkCommand extends ClientCommand {
   @Override
   protected ExitCode run() {
     JsonNode link =
-        Objects.requireNonNull(
-            server
-                .admin()
-                .ask(
-                    "POST",
-                    "/v1/owners/" + ApiClient.segment(owner) + "/links",
-                    Json.text(Map.of("path", path, "expires_in", lifetime))));
+        server
+            .admin()
+            .send(
+                "POST",
+                "/v1/owners/" + ApiClient.segment(owner) + "/links",
+                Map.of("path", path, "expires_in", lifetime));
     String url = link.path("url").asText(link.path("path").asText());
     common.output().thing(link, url, url);
     common.output().note("the link expires at " + link.path("expires_at").asText());

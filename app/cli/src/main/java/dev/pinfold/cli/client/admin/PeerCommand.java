@@ -18,7 +18,6 @@ import dev.pinfold.cli.command.Watching;
 import java.io.Console;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -89,10 +88,7 @@ public final class PeerCommand {
     }
 
     private static void print(ApiClient admin, Output output) {
-      JsonNode found = admin.ask("GET", "/v1/peers", null);
-      if (found != null) {
-        print(found.path("peers"), output);
-      }
+      print(admin.get("/v1/peers").path("peers"), output);
     }
 
     static void print(JsonNode peers, Output output) {
@@ -262,7 +258,7 @@ public final class PeerCommand {
     private boolean reportLastReplicas(ApiClient admin, String path) {
       JsonNode found;
       try {
-        found = Objects.requireNonNull(admin.ask("GET", path + "/last-replicas", null));
+        found = admin.get(path + "/last-replicas");
       } catch (ProblemException e) {
         if (e.problem().kind() == Problem.Kind.CANCELLED) {
           throw e;

@@ -8,7 +8,6 @@ import dev.pinfold.cli.command.Output;
 import dev.pinfold.cli.command.SizeText;
 import dev.pinfold.cli.command.Table;
 import java.util.Comparator;
-import java.util.Objects;
 import picocli.CommandLine.Command;
 
 /// `pinfold peer df`.
@@ -22,7 +21,7 @@ final class PeerDfCommand extends ClientCommand {
 
   @Override
   protected ExitCode run() {
-    JsonNode fleet = Objects.requireNonNull(server.admin().ask("GET", "/v1/capacity", null));
+    JsonNode fleet = server.admin().get("/v1/capacity");
     Output output = common.output();
     if (output.isJson()) {
       output.json(fleet);

@@ -93,7 +93,7 @@ final class PeerGatewayCommand extends ClientCommand {
   }
 
   private List<JsonNode> list(ApiClient admin, String id) {
-    JsonNode found = Objects.requireNonNull(admin.ask("GET", "/v1/peer-gateways", null));
+    JsonNode found = admin.get("/v1/peer-gateways");
     if (!found.path("enabled").asBoolean()) {
       common.output().note("the gateway is off, so no address is probed; set gateway.listen");
     }

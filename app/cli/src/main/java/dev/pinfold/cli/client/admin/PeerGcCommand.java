@@ -5,7 +5,6 @@ import dev.pinfold.cli.client.ApiClient;
 import dev.pinfold.cli.client.ClientCommand;
 import dev.pinfold.cli.client.PeerNames;
 import dev.pinfold.cli.command.ExitCode;
-import java.util.Objects;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -51,6 +50,6 @@ final class PeerGcCommand extends ClientCommand {
   }
 
   private static JsonNode post(ApiClient admin, String path) {
-    return Objects.requireNonNull(admin.ask("POST", path, null));
+    return admin.send("POST", path, null);
   }
 }

@@ -9,7 +9,6 @@ import dev.pinfold.cli.command.Json;
 import dev.pinfold.cli.command.Output;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.function.Consumer;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -50,7 +49,7 @@ final class PeerModeCommands {
     }
 
     JsonNode set(String id, Map<String, Object> body) {
-      return Objects.requireNonNull(admin.ask("PUT", path(id), Json.text(body)));
+      return admin.send("PUT", path(id), body);
     }
 
     void print(String id, JsonNode mode) {
@@ -69,7 +68,7 @@ final class PeerModeCommands {
       long underReplicated = 0;
       String after = "";
       do {
-        JsonNode page = Objects.requireNonNull(admin.ask("GET", path + after, null));
+        JsonNode page = admin.get(path + after);
         page.path("cids").forEach(cid -> unavailableCid.accept(cid.asText()));
         unavailable += page.path("unavailable").asLong();
         underReplicated += page.path("under_replicated").asLong();

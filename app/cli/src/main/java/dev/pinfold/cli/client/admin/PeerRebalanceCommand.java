@@ -12,7 +12,6 @@ import dev.pinfold.cli.command.Progress;
 import dev.pinfold.cli.command.SizeText;
 import dev.pinfold.cli.command.Table;
 import java.util.List;
-import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -77,15 +76,12 @@ final class PeerRebalanceCommand extends ClientCommand {
     }
 
     JsonNode job =
-        Objects.requireNonNull(
-            status || stop
-                ? admin.ask(stop ? "DELETE" : "GET", PATH, null)
-                : admin.ask(
-                    "PUT",
-                    PATH,
-                    Json.text(
-                        Json.object(
-                            "bytes_per_second", bytesPerSecond, "continuous", continuous))));
+        status || stop
+            ? admin.send(stop ? "DELETE" : "GET", PATH, null)
+            : admin.send(
+                "PUT",
+                PATH,
+                Json.object("bytes_per_second", bytesPerSecond, "continuous", continuous));
     try (Progress progress = output.progress("replicas", 0)) {
       while (wait && isActive(job) && waiting.pause(output)) {
         job = waiting.get(admin, PATH);
@@ -121,7 +117,7 @@ final class PeerRebalanceCommand extends ClientCommand {
   }
 
   private static void printPlan(ApiClient admin, Output output) {
-    JsonNode plan = Objects.requireNonNull(admin.ask("GET", PATH + "/plan", null));
+    JsonNode plan = admin.get(PATH + "/plan");
     if (output.isJson()) {
       output.json(plan);
       return;

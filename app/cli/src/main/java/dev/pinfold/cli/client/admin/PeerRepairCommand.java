@@ -7,7 +7,6 @@ import dev.pinfold.cli.client.PeerNames;
 import dev.pinfold.cli.command.ExitCode;
 import dev.pinfold.cli.command.Output;
 import dev.pinfold.cli.command.SizeText;
-import java.util.Objects;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -27,10 +26,7 @@ final class PeerRepairCommand extends ClientCommand {
   protected ExitCode run() {
     ApiClient admin = server.admin();
     JsonNode status =
-        Objects.requireNonNull(
-            resume
-                ? admin.ask("POST", "/v1/repair/resume", null)
-                : admin.ask("GET", "/v1/repair", null));
+        resume ? admin.send("POST", "/v1/repair/resume", null) : admin.get("/v1/repair");
     Output output = common.output();
     boolean suspended = status.path("suspended").asBoolean();
     if (!output.isText()) {

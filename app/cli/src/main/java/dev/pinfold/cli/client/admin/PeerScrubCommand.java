@@ -9,7 +9,6 @@ import dev.pinfold.cli.command.Output;
 import dev.pinfold.cli.command.SizeText;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -39,7 +38,7 @@ final class PeerScrubCommand extends ClientCommand {
     ApiClient admin = server.admin();
     String id = PeerNames.of(admin).id(peer);
     String path = "/v1/peers/" + ApiClient.segment(id) + "/scrub";
-    JsonNode scrub = Objects.requireNonNull(admin.ask(start ? "POST" : "GET", path, null));
+    JsonNode scrub = admin.send(start ? "POST" : "GET", path, null);
     Output output = common.output();
     String idle = scrub.path("requested").asBoolean() ? "requested" : "idle";
     List<String> lines = new ArrayList<>();

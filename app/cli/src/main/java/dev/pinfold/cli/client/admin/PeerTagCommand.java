@@ -8,7 +8,6 @@ import dev.pinfold.cli.command.ExitCode;
 import dev.pinfold.cli.command.Json;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
@@ -56,15 +55,11 @@ final class PeerTagCommand extends ClientCommand {
     String path = "/v1/peers/" + ApiClient.segment(id);
 
     Map<String, String> tags = new TreeMap<>();
-    Objects.requireNonNull(admin.ask("GET", path, null))
-        .path("tags")
-        .forEachEntry((key, value) -> tags.put(key, value.asText()));
+    admin.get(path).path("tags").forEachEntry((key, value) -> tags.put(key, value.asText()));
     removed.forEach(tags::remove);
     tags.putAll(added);
 
-    JsonNode result =
-        Objects.requireNonNull(
-            admin.ask("PUT", path + "/tags", Json.text(Json.object("tags", tags))));
+    JsonNode result = admin.send("PUT", path + "/tags", Json.object("tags", tags));
     common
         .output()
         .thing(

@@ -6,7 +6,6 @@ import dev.pinfold.cli.client.ClientCommand;
 import dev.pinfold.cli.command.Column;
 import dev.pinfold.cli.command.CommandGroup;
 import dev.pinfold.cli.command.ExitCode;
-import dev.pinfold.cli.command.Json;
 import dev.pinfold.cli.command.Subcommands;
 import dev.pinfold.cli.command.Table;
 import java.util.LinkedHashMap;
@@ -76,12 +75,9 @@ public final class PublishCommand {
       body.put("owner", owner);
       body.put("tag", tag);
       body.put("all", all);
-      JsonNode made =
-          server.admin().ask("PUT", PATH + "/" + ApiClient.segment(name), Json.text(body));
-      if (made != null) {
-        String path = made.path("path").asText();
-        common.output().thing(made, name, "published at " + path + " of the Pinning Service API");
-      }
+      JsonNode made = server.admin().send("PUT", PATH + "/" + ApiClient.segment(name), body);
+      String path = made.path("path").asText();
+      common.output().thing(made, name, "published at " + path + " of the Pinning Service API");
       return ExitCode.DONE;
     }
   }
@@ -95,7 +91,7 @@ public final class PublishCommand {
 
     @Override
     protected ExitCode run() {
-      JsonNode found = server.admin().ask("GET", PATH, null);
+      JsonNode found = server.admin().get(PATH);
       try (Table table =
           common
               .output()
@@ -104,17 +100,15 @@ public final class PublishCommand {
                   Column.whole("OWNER"),
                   Column.whole("TAG"),
                   Column.whole("PATH"))) {
-        if (found != null) {
-          for (JsonNode one : found.path("publications")) {
-            table.row(
-                one,
-                one.path("name").asText(),
-                one.path("owner").asText("(all)"),
-                one.path("tag").asText("(any)"),
-                one.path("active").asBoolean(true)
-                    ? one.path("path").asText()
-                    : "(not served: the owner is restricted or removed)");
-          }
+        for (JsonNode one : found.path("publications")) {
+          table.row(
+              one,
+              one.path("name").asText(),
+              one.path("owner").asText("(all)"),
+              one.path("tag").asText("(any)"),
+              one.path("active").asBoolean(true)
+                  ? one.path("path").asText()
+                  : "(not served: the owner is restricted or removed)");
         }
       }
       return ExitCode.DONE;

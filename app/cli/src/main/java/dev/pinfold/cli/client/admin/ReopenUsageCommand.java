@@ -3,7 +3,6 @@ package dev.pinfold.cli.client.admin;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.pinfold.cli.client.ClientCommand;
 import dev.pinfold.cli.command.ExitCode;
-import java.util.Objects;
 import picocli.CommandLine.Command;
 
 /// `pinfold owner reopen-usage`.
@@ -20,8 +19,7 @@ final class ReopenUsageCommand extends ClientCommand {
 
   @Override
   protected ExitCode run() {
-    JsonNode response =
-        Objects.requireNonNull(server.admin().ask("POST", "/v1/usage/reopen", null));
+    JsonNode response = server.admin().send("POST", "/v1/usage/reopen", null);
     boolean changed = response.path("reopened").asBoolean();
     common
         .output()

@@ -10,7 +10,6 @@ import dev.pinfold.cli.command.SizeText;
 import dev.pinfold.cli.command.Subcommands;
 import dev.pinfold.cli.command.Table;
 import java.util.List;
-import java.util.Objects;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -43,7 +42,7 @@ public final class TierCommand {
 
     @Override
     protected ExitCode run() {
-      JsonNode response = Objects.requireNonNull(server.admin().ask("GET", "/v1/tiers", null));
+      JsonNode response = server.admin().get("/v1/tiers");
       try (Table table =
           common
               .output()
@@ -81,9 +80,7 @@ public final class TierCommand {
 
     @Override
     protected ExitCode run() {
-      JsonNode pin =
-          Objects.requireNonNull(
-              server.admin().ask("GET", "/v1/pins/" + ApiClient.segment(cid), null));
+      JsonNode pin = server.admin().get("/v1/pins/" + ApiClient.segment(cid));
       JsonNode replicas = pin.path("tier_replicas");
       try (Table table =
           common

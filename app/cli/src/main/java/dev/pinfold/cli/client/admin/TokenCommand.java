@@ -12,7 +12,6 @@ import dev.pinfold.cli.command.PrivateFile;
 import dev.pinfold.cli.command.Subcommands;
 import dev.pinfold.cli.command.Table;
 import java.nio.file.Path;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -158,44 +157,22 @@ public final class TokenCommand {
       if (to != null) {
         PrivateFile.requireAbsent(to);
       }
-      Map<String, Object> body = new LinkedHashMap<>();
-      String word = right;
-      if (word != null) {
-        body.put("right", word);
-      }
-      String text = label;
-      if (text != null) {
-        body.put("label", text);
-      }
-      String time = expireIn;
-      if (time != null) {
-        body.put("expires_in", time);
-      }
-      if (networks != null) {
-        body.put("networks", networks);
-      }
-      if (classes != null) {
-        body.put("classes", classes);
-      }
-      if (tags != null) {
-        body.put("tags", tags);
-      }
-      JsonNode token = server.admin().ask("POST", tokens(owner), Json.text(body));
+      Map<String, Object> body = Json.given("right", right, "label", label, "expires_in", expireIn);
+      body.putAll(Json.given("networks", networks, "classes", classes, "tags", tags));
+      JsonNode token = server.admin().send("POST", tokens(owner), body);
       Output output = common.output();
-      if (token != null) {
-        String secret = token.path("token").asText();
-        if (to == null) {
-          output.thing(token, secret, secret);
-        } else {
-          PrivateFile.write(to, secret + "\n");
-        }
-        output.note(
-            "created token "
-                + token.path("id").asText()
-                + " for "
-                + (owner == null ? label : owner)
-                + "; save it now, because the server stores only its hash");
+      String secret = token.path("token").asText();
+      if (to == null) {
+        output.thing(token, secret, secret);
+      } else {
+        PrivateFile.write(to, secret + "\n");
       }
+      output.note(
+          "created token "
+              + token.path("id").asText()
+              + " for "
+              + (owner == null ? label : owner)
+              + "; save it now, because the server stores only its hash");
       return ExitCode.DONE;
     }
   }
@@ -216,7 +193,7 @@ public final class TokenCommand {
 
     @Override
     protected ExitCode run() {
-      JsonNode found = server.admin().ask("GET", tokens(owner), null);
+      JsonNode found = server.admin().get(tokens(owner));
       Output output = common.output();
       try (Table table =
           output.table(
@@ -228,9 +205,7 @@ public final class TokenCommand {
               Column.whole("NETWORKS").wide(),
               Column.whole("CLASSES").wide(),
               Column.whole("TAGS").wide())) {
-        if (found != null) {
-          found.path("tokens").forEach(token -> row(table, token, output));
-        }
+        found.path("tokens").forEach(token -> row(table, token, output));
       }
       return ExitCode.DONE;
     }

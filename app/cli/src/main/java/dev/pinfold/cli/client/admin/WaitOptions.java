@@ -12,7 +12,6 @@ import dev.pinfold.cli.command.Output;
 import dev.pinfold.cli.command.Progress;
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -69,7 +68,7 @@ final class WaitOptions {
     long first = System.nanoTime();
     while (true) {
       try {
-        return Objects.requireNonNull(admin.ask("GET", path, null));
+        return admin.get(path);
       } catch (ProblemException e) {
         Problem.Kind kind = e.problem().kind();
         if ((kind != Problem.Kind.UNAVAILABLE && kind != Problem.Kind.BUSY)

@@ -10,10 +10,8 @@ import dev.pinfold.cli.command.Json;
 import dev.pinfold.cli.command.Output;
 import dev.pinfold.cli.command.Subcommands;
 import dev.pinfold.cli.command.Table;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -71,21 +69,8 @@ public final class WebhookCommand {
     }
 
     JsonNode ask(String method, String rest, @Nullable Map<String, Object> body) {
-      return Objects.requireNonNull(
-          server.admin().ask(method, path() + rest, body == null ? null : Json.text(body)));
+      return server.admin().send(method, path() + rest, body);
     }
-  }
-
-  /// Builds a request body from alternating names and values, without the null values.
-  static Map<String, Object> given(@Nullable Object... namesAndValues) {
-    Map<String, Object> body = new LinkedHashMap<>();
-    for (int i = 0; i < namesAndValues.length; i += 2) {
-      Object value = namesAndValues[i + 1];
-      if (value != null) {
-        body.put(String.valueOf(namesAndValues[i]), value);
-      }
-    }
-    return body;
   }
 
   private static ExitCode printSecret(JsonNode webhook, Output output, String note) {
@@ -123,8 +108,13 @@ public final class WebhookCommand {
 
     @Override
     protected ExitCode run() {
-      String body = Json.text(given("url", url, "events", events, "description", description));
-      JsonNode webhook = Objects.requireNonNull(server.admin().ask("POST", path(owner), body));
+      JsonNode webhook =
+          server
+              .admin()
+              .send(
+                  "POST",
+                  path(owner),
+                  Json.given("url", url, "events", events, "description", description));
       return printSecret(
           webhook, common.output(), "created webhook " + webhook.path("id").asText());
     }
@@ -160,7 +150,7 @@ public final class WebhookCommand {
         String next = "";
         while (next != null) {
           String query = next.isEmpty() ? "" : "?after=" + ApiClient.encode(next);
-          JsonNode page = Objects.requireNonNull(admin.ask("GET", path + query, null));
+          JsonNode page = admin.get(path + query);
           page.path("webhooks").forEach(webhook -> row(table, webhook));
           next = page.path("next").textValue();
         }
@@ -211,7 +201,8 @@ public final class WebhookCommand {
       if (enable && disable) {
         throw common.usage("specify either --enable or --disable");
       }
-      Map<String, Object> body = given("url", url, "events", events, "description", description);
+      Map<String, Object> body =
+          Json.given("url", url, "events", events, "description", description);
       if (enable || disable) {
         body.put("enabled", enable);
       }

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.pinfold.cli.client.ApiClient;
 import dev.pinfold.cli.command.Column;
 import dev.pinfold.cli.command.ExitCode;
+import dev.pinfold.cli.command.Json;
 import dev.pinfold.cli.command.Output;
 import dev.pinfold.cli.command.Table;
 import java.util.Map;
@@ -113,8 +114,7 @@ final class WebhookDeliveryCommands {
 
     @Override
     protected ExitCode run() {
-      Map<String, Object> filter =
-          WebhookCommand.given("id", message, "state", state, "since", since);
+      Map<String, Object> filter = Json.given("id", message, "state", state, "since", since);
       if (filter.isEmpty()) {
         throw common.usage("select the messages with --message, --state or --since");
       }

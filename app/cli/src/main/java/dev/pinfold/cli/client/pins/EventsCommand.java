@@ -137,10 +137,8 @@ public final class EventsCommand extends ClientCommand {
     try (Table events = table(output)) {
       do {
         query.put("limit", request == null ? Math.min(left, PAGE) : PAGE);
-        JsonNode page = admin.ask("GET", path + PinPaths.query(query), null);
-        if (page == null) {
-          break;
-        }
+        JsonNode page = admin.get(path + PinPaths.query(query));
+
         for (JsonNode event : page.path("events")) {
           if (left > 0 && (request == null || matches(event, request))) {
             row(events, event, output);

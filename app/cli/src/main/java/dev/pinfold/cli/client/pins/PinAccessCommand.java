@@ -8,7 +8,6 @@ import dev.pinfold.cli.command.ExitCode;
 import dev.pinfold.cli.command.Output;
 import dev.pinfold.cli.command.Table;
 import java.util.List;
-import java.util.Objects;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -30,9 +29,7 @@ final class PinAccessCommand extends ClientCommand {
         output.table(
             Column.whole("CID"), Column.number("ACCESS COUNT"), Column.whole("LAST ACCESS"))) {
       for (String cid : PinArguments.cids(cids, server)) {
-        JsonNode access =
-            Objects.requireNonNull(
-                admin.ask("GET", "/v1/pins/" + ApiClient.segment(cid) + "/access", null));
+        JsonNode access = admin.get("/v1/pins/" + ApiClient.segment(cid) + "/access");
         table.row(
             access,
             cid,

@@ -6,7 +6,6 @@ import dev.pinfold.cli.client.ClientCommand;
 import dev.pinfold.cli.client.PeerNames;
 import dev.pinfold.cli.client.PinPaths;
 import dev.pinfold.cli.command.ExitCode;
-import dev.pinfold.cli.command.Json;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -168,8 +167,7 @@ final class PinAddCommand extends ClientCommand {
     }
     for (String path : cids) {
       body.put("path", path);
-      JsonNode tracked =
-          Objects.requireNonNull(admin.ask("POST", TrackCommand.PATH, Json.text(body)));
+      JsonNode tracked = admin.send("POST", TrackCommand.PATH, body);
       String id = tracked.path("id").asText();
       common.output().thing(tracked, id, "tracking " + tracked.path("path").asText() + " as " + id);
     }

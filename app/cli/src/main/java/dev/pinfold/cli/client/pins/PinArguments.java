@@ -58,12 +58,10 @@ final class PinArguments {
         admin,
         owner -> {
           query.put("owner", owner.path("name").asText());
-          JsonNode page = admin.ask("GET", "/v1/pins" + PinPaths.query(query), null);
-          if (page != null) {
-            for (JsonNode request : page.path("pins")) {
-              if (request.path("id").asText().equals(id.toString())) {
-                cid[0] = request.path("cid").asText();
-              }
+          JsonNode page = admin.get("/v1/pins" + PinPaths.query(query));
+          for (JsonNode request : page.path("pins")) {
+            if (request.path("id").asText().equals(id.toString())) {
+              cid[0] = request.path("cid").asText();
             }
           }
           return cid[0] == null;

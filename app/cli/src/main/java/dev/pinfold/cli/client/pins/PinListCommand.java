@@ -9,7 +9,6 @@ import dev.pinfold.cli.command.ExitCode;
 import dev.pinfold.cli.command.Table;
 import dev.pinfold.cli.command.Watching;
 import java.util.List;
-import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -99,7 +98,7 @@ final class PinListCommand extends ClientCommand {
       long left = max;
       for (String next = ""; next != null && left > 0; ) {
         String cursor = next.isEmpty() ? "" : "&cursor=" + ApiClient.encode(next);
-        JsonNode page = Objects.requireNonNull(admin.ask("GET", path + cursor, null));
+        JsonNode page = admin.get(path + cursor);
         for (JsonNode request : page.path("pins")) {
           String current = request.path("cid").asText();
           if (!current.equals(previous) && left-- > 0) {

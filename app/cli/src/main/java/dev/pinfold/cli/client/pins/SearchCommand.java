@@ -12,7 +12,6 @@ import dev.pinfold.cli.command.Table;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -81,8 +80,7 @@ public final class SearchCommand extends ClientCommand {
             Column.whole("CREATED").wide())) {
       do {
         query.put("limit", Math.min(left, PAGE));
-        JsonNode page =
-            Objects.requireNonNull(admin.ask("GET", "/v1/search" + PinPaths.query(query), null));
+        JsonNode page = admin.get("/v1/search" + PinPaths.query(query));
         for (JsonNode pin : page.path("pins")) {
           pins.row(
               pin,

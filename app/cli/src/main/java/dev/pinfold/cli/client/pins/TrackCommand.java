@@ -91,9 +91,7 @@ public final class TrackCommand {
                   Column.text("ERROR", 10))) {
         String next = "";
         while (next != null) {
-          JsonNode page =
-              Objects.requireNonNull(
-                  admin.ask("GET", path + "after=" + ApiClient.encode(next), null));
+          JsonNode page = admin.get(path + "after=" + ApiClient.encode(next));
           for (JsonNode name : page.path("tracked_names")) {
             table.row(
                 name,

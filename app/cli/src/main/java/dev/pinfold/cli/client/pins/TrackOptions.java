@@ -1,6 +1,6 @@
 package dev.pinfold.cli.client.pins;
 
-import java.util.LinkedHashMap;
+import dev.pinfold.cli.command.Json;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -24,13 +24,6 @@ final class TrackOptions {
 
   /// Returns the JSON fields of the options that were given.
   Map<String, Object> fields() {
-    Map<String, Object> fields = new LinkedHashMap<>();
-    if (interval != null) {
-      fields.put("interval", interval);
-    }
-    if (keep != null) {
-      fields.put("keep", keep);
-    }
-    return fields;
+    return Json.given("interval", interval, "keep", keep);
   }
 }

@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.pinfold.base.SizeText;
 import dev.pinfold.cli.client.ClientCommand;
 import dev.pinfold.cli.command.ExitCode;
-import dev.pinfold.cli.command.Json;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -73,8 +72,7 @@ public final class UploadUrlCommand extends ClientCommand {
     body.put("format", car ? "car" : "unixfs");
     body.put("wrap", wrap);
     body.values().removeIf(Objects::isNull);
-    JsonNode created =
-        Objects.requireNonNull(server.admin().ask("POST", "/v1/upload-urls", Json.text(body)));
+    JsonNode created = server.admin().send("POST", "/v1/upload-urls", body);
     String url = created.path("url").asText();
     common.output().thing(created, url, url);
     return ExitCode.DONE;

@@ -115,26 +115,22 @@ public final class MigrateCommand extends ClientCommand {
     }
     JsonNode status =
         told == null
-            ? api.ask("PATCH", PATH, Json.text(Json.object("rate", limit)))
-            : told == Step.STATUS
-                ? api.ask("GET", PATH, null)
-                : api.ask("POST", PATH + "/" + told, null);
-    print(present(status), output);
+            ? api.send("PATCH", PATH, Json.object("rate", limit))
+            : told == Step.STATUS ? api.get(PATH) : api.send("POST", PATH + "/" + told, null);
+    print(status, output);
     return ExitCode.DONE;
   }
 
   private ExitCode begin(ApiClient api, String target, int limit, Output output)
       throws InterruptedException {
     String expected = from;
-    String body = Json.text(Json.object("to", target, "rate", limit));
     if (expected != null && expected.equals(target)) {
       throw new ProblemException(
           Problem.of(
               Problem.Kind.INVALID, ErrorCodes.USAGE, "--from and --to name the same store"));
     }
     if (dryRun || expected != null) {
-      JsonNode found =
-          present(api.ask("POST", PATH, Json.text(Json.object("to", target, "dry_run", true))));
+      JsonNode found = api.send("POST", PATH, Json.object("to", target, "dry_run", true));
       String serving = found.path("from").asText();
       if (expected != null && !expected.equals(serving)) {
         throw new ProblemException(
@@ -155,7 +151,7 @@ public final class MigrateCommand extends ClientCommand {
         return ExitCode.DONE;
       }
     }
-    JsonNode status = present(api.ask("POST", PATH, body));
+    JsonNode status = api.send("POST", PATH, Json.object("to", target, "rate", limit));
     if (!noWait) {
       status = follow(api, status, output);
     }
@@ -178,21 +174,10 @@ public final class MigrateCommand extends ClientCommand {
         // Each pin is copied once and then compared once in each direction.
         progress.at(done, done, 3 * status.path("pins").asLong());
         Thread.sleep(LOOK_EVERY_MILLIS);
-        status = present(api.ask("GET", PATH, null));
+        status = api.get(PATH);
       }
     }
     return status;
-  }
-
-  private static JsonNode present(@Nullable JsonNode answer) {
-    if (answer == null) {
-      throw new ProblemException(
-          Problem.of(
-              Problem.Kind.UNAVAILABLE,
-              ErrorCodes.EMPTY_ANSWER,
-              "the server returned an empty response"));
-    }
-    return answer;
   }
 
   private static void print(JsonNode status, Output output) {
