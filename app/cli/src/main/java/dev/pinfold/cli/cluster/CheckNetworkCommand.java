@@ -2,19 +2,15 @@ package dev.pinfold.cli.cluster;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.pinfold.cli.client.ApiClient;
-import dev.pinfold.cli.client.ServerOptions;
+import dev.pinfold.cli.client.ClientCommand;
 import dev.pinfold.cli.command.Column;
-import dev.pinfold.cli.command.CommonOptions;
 import dev.pinfold.cli.command.ExitCode;
 import dev.pinfold.cli.command.Table;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Objects;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /// `pinfold cluster check-network`.
@@ -31,10 +27,7 @@ import picocli.CommandLine.Option;
       "  pinfold cluster check-network --from one --latency-only",
       "Exits with 1 if a node is unreachable or a network.* expectation is not met."
     })
-final class CheckNetworkCommand implements Callable<Integer> {
-
-  @Mixin CommonOptions common = new CommonOptions();
-  @Mixin ServerOptions server = new ServerOptions();
+final class CheckNetworkCommand extends ClientCommand {
 
   @Option(names = "--from", paramLabel = "NODE", description = "Measure only from this node.")
   @Nullable String from;
@@ -46,13 +39,10 @@ final class CheckNetworkCommand implements Callable<Integer> {
   boolean latencyOnly;
 
   @Override
-  public Integer call() {
+  protected ExitCode run() {
     ApiClient admin = server.admin();
     List<String> nodes = new ArrayList<>();
-    Objects.requireNonNull(admin.ask("GET", "/v1/network", null))
-        .path("nodes")
-        .fieldNames()
-        .forEachRemaining(nodes::add);
+    admin.get("/v1/network").path("nodes").fieldNames().forEachRemaining(nodes::add);
     List<String> sources = select(from, nodes);
     List<String> targets = select(to, nodes);
     if (from != null && from.equals(to)) {
@@ -60,7 +50,7 @@ final class CheckNetworkCommand implements Callable<Integer> {
     }
     if (nodes.isEmpty()) {
       common.output().note("the server has not joined a cluster, so it knows no nodes");
-      return ExitCode.NOT_FOUND.number();
+      return ExitCode.NOT_FOUND;
     }
     List<String> problems = new ArrayList<>();
     try (Table table =
@@ -86,7 +76,7 @@ final class CheckNetworkCommand implements Callable<Integer> {
     if (!common.output().isJson()) {
       problems.forEach(common.output()::note);
     }
-    return (problems.isEmpty() ? ExitCode.DONE : ExitCode.NOT_FOUND).number();
+    return problems.isEmpty() ? ExitCode.DONE : ExitCode.NOT_FOUND;
   }
 
   private List<String> select(@Nullable String name, List<String> nodes) {
@@ -100,7 +90,7 @@ final class CheckNetworkCommand implements Callable<Integer> {
     String path =
         "/v1/network/check?from=%s&to=%s&bandwidth=%s"
             .formatted(ApiClient.encode(source), ApiClient.encode(target), !latencyOnly);
-    return Objects.requireNonNull(admin.ask("POST", path, null)).path("measurements");
+    return admin.send("POST", path, null).path("measurements");
   }
 
   private static void print(JsonNode one, Table table, List<String> problems) {

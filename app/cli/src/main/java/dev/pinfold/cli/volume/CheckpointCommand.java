@@ -2,10 +2,8 @@ package dev.pinfold.cli.volume;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.pinfold.base.ErrorCodes;
-import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
-import dev.pinfold.cli.client.ServerOptions;
-import dev.pinfold.cli.command.CommonOptions;
+import dev.pinfold.cli.client.ClientCommand;
 import dev.pinfold.cli.command.ExitCode;
 import dev.pinfold.cli.command.Output;
 import dev.pinfold.node.config.NodeConfig;
@@ -14,7 +12,6 @@ import dev.pinfold.volumes.checkpoint.Checkpoint;
 import dev.pinfold.volumes.checkpoint.Checkpoints;
 import dev.pinfold.volumes.offline.OfflineDatabase;
 import java.time.Clock;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -33,14 +30,12 @@ import picocli.CommandLine.Mixin;
       "  pinfold zfs checkpoint",
       "  pinfold zfs checkpoint --json --admin http://127.0.0.1:9096"
     })
-final class CheckpointCommand implements Callable<Integer> {
+final class CheckpointCommand extends ClientCommand {
 
-  @Mixin CommonOptions common = new CommonOptions();
   @Mixin VolumeOptions options = new VolumeOptions();
-  @Mixin ServerOptions server = new ServerOptions();
 
   @Override
-  public Integer call() {
+  protected ExitCode run() {
     Output output = common.output();
     NodeConfig config = options.config();
     Volume volume = VolumeOptions.volume(config);
@@ -50,7 +45,7 @@ final class CheckpointCommand implements Callable<Integer> {
     } else {
       ask(output, config.member() != null);
     }
-    return ExitCode.DONE.number();
+    return ExitCode.DONE;
   }
 
   /// Makes it without a server; null if there is one.
@@ -69,14 +64,8 @@ final class CheckpointCommand implements Callable<Integer> {
   }
 
   private void ask(Output output, boolean isMember) {
-    JsonNode made = server.admin().ask("POST", "/v1/checkpoints", null);
-    if (made == null) {
-      throw new ProblemException(
-          Problem.of(
-              Problem.Kind.UNAVAILABLE,
-              ErrorCodes.EMPTY_ANSWER,
-              "the server returned an empty response"));
-    }
+    JsonNode made = server.admin().send("POST", "/v1/checkpoints", null);
+
     if (output.isJson()) {
       output.json(made);
     } else {

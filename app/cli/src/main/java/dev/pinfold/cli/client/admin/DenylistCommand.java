@@ -3,10 +3,9 @@ package dev.pinfold.cli.client.admin;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.pinfold.base.DurationText;
 import dev.pinfold.cli.client.ApiClient;
-import dev.pinfold.cli.client.ServerOptions;
+import dev.pinfold.cli.client.ClientCommand;
 import dev.pinfold.cli.command.Column;
 import dev.pinfold.cli.command.CommandGroup;
-import dev.pinfold.cli.command.CommonOptions;
 import dev.pinfold.cli.command.ExitCode;
 import dev.pinfold.cli.command.Json;
 import dev.pinfold.cli.command.Output;
@@ -17,14 +16,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -55,7 +51,7 @@ public final class DenylistCommand {
   }
 
   private static JsonNode get(ApiClient admin, String rest) {
-    return Objects.requireNonNull(admin.ask("GET", "/v1/denylist" + rest, null));
+    return admin.get("/v1/denylist" + rest);
   }
 
   private static String rule(JsonNode denial) {
@@ -70,12 +66,10 @@ public final class DenylistCommand {
       name = "status",
       description = "Lists the denylist files. Exits with 1 if a file is invalid.",
       footer = {"", "Examples:", "  pinfold denylist status"})
-  static final class Status implements Callable<Integer> {
-    @Mixin CommonOptions common = new CommonOptions();
-    @Mixin ServerOptions server = new ServerOptions();
+  static final class Status extends ClientCommand {
 
     @Override
-    public Integer call() {
+    protected ExitCode run() {
       Output output = common.output();
       JsonNode files = get(server.admin(), "").path("files");
       if (files.isEmpty()) {
@@ -99,7 +93,7 @@ public final class DenylistCommand {
         }
       }
       boolean invalid = files.valueStream().anyMatch(file -> file.hasNonNull("error"));
-      return (invalid ? ExitCode.NOT_FOUND : ExitCode.DONE).number();
+      return invalid ? ExitCode.NOT_FOUND : ExitCode.DONE;
     }
   }
 
@@ -107,15 +101,13 @@ public final class DenylistCommand {
       name = "check",
       description = "Shows the rule that denies a CID or path. Exits with 1 if there is one.",
       footer = {"", "Examples:", "  pinfold denylist check /ipns/example.org"})
-  static final class Check implements Callable<Integer> {
-    @Mixin CommonOptions common = new CommonOptions();
-    @Mixin ServerOptions server = new ServerOptions();
+  static final class Check extends ClientCommand {
 
     @Parameters(paramLabel = "PATH", description = "A CID, or a path under /ipfs or /ipns.")
     String path = "";
 
     @Override
-    public Integer call() {
+    protected ExitCode run() {
       JsonNode result = get(server.admin(), "/check?path=" + ApiClient.encode(path));
       boolean denied = result.path("denied").asBoolean();
       common
@@ -124,7 +116,7 @@ public final class DenylistCommand {
               result,
               denied ? "denied" : "allowed",
               denied ? "denied by " + rule(result) : "allowed");
-      return (denied ? ExitCode.NOT_FOUND : ExitCode.DONE).number();
+      return denied ? ExitCode.NOT_FOUND : ExitCode.DONE;
     }
   }
 
@@ -135,9 +127,7 @@ public final class DenylistCommand {
               + " runs a garbage collection on each daemon that has denied blocks, and exits with 1"
               + " unless these blocks are gone from every daemon. It names the other pins that contain them.",
       footer = {"", "Examples:", "  pinfold denylist purge", "  pinfold denylist purge --yes"})
-  static final class Purge implements Callable<Integer> {
-    @Mixin CommonOptions common = new CommonOptions();
-    @Mixin ServerOptions server = new ServerOptions();
+  static final class Purge extends ClientCommand {
 
     @Option(names = "--yes", description = "Remove the pins. Without it, this is a dry run.")
     boolean yes;
@@ -149,7 +139,7 @@ public final class DenylistCommand {
     String waitTimeout = "1m";
 
     @Override
-    public Integer call() throws InterruptedException {
+    protected ExitCode run() throws InterruptedException {
       Duration timeout = DurationText.parse(waitTimeout);
       if (timeout == null) {
         throw common.usage("--wait-timeout must be a duration such as 30s or 5m");
@@ -162,19 +152,19 @@ public final class DenylistCommand {
             cids.isEmpty()
                 ? "no pin is on the denylist; add --yes to check the blocks inside the pins too"
                 : "dry run; denied pins: " + cids.size() + "; add --yes to remove them");
-        return ExitCode.DONE.number();
+        return ExitCode.DONE;
       }
       long pins = 0;
       long requests = 0;
       for (int from = 0; from < cids.size(); from += REMOVALS) {
         List<String> batch = cids.subList(from, Math.min(cids.size(), from + REMOVALS));
-        JsonNode removed =
-            Objects.requireNonNull(
-                admin.ask("POST", "/v1/denylist/removals", Json.text(Json.object("cids", batch))));
+        JsonNode removed = admin.send("POST", "/v1/denylist/removals", Json.object("cids", batch));
         pins += removed.path("pins").asLong();
         requests += removed.path("requests").asLong();
       }
-      int remaining = awaitUnpins(admin, output, cids, timeout);
+      server.waitTimeout().start(timeout);
+      int remaining = awaitUnpins(admin, output, cids);
+      server.waitTimeout().stop();
       SortedMap<String, JsonNode> containing = new TreeMap<>();
       int unclean = deleteBlocks(admin, output, containing);
       containing.values().forEach(pin -> printContaining(pin, output));
@@ -192,7 +182,7 @@ public final class DenylistCommand {
               containing.size()),
           "removed pins: " + pins + "; removed requests: " + requests);
       if (remaining == 0 && unclean == 0) {
-        return ExitCode.DONE.number();
+        return ExitCode.DONE;
       }
       output.note(
           "the purge is incomplete; CIDs still pinned: "
@@ -202,7 +192,7 @@ public final class DenylistCommand {
               + "; daemons that may have denied blocks: "
               + unclean
               + "; fix the cause and run it again (see docs/guides/denylist.md)");
-      return ExitCode.NOT_FOUND.number();
+      return ExitCode.NOT_FOUND;
     }
 
     private static void printContaining(JsonNode pin, Output output) {
@@ -246,15 +236,13 @@ public final class DenylistCommand {
     }
 
     /// Waits until each pin is gone or its peers cannot unpin it. Returns the number that remain.
-    private static int awaitUnpins(
-        ApiClient admin, Output output, List<String> cids, Duration timeout)
+    private int awaitUnpins(ApiClient admin, Output output, List<String> cids)
         throws InterruptedException {
-      long start = System.nanoTime();
       int remaining = 0;
       for (String cid : cids) {
         JsonNode peers = peers(admin, cid);
         while (peers.valueStream().anyMatch(peer -> !peer.hasNonNull("error"))
-            && Duration.ofNanos(System.nanoTime() - start).compareTo(timeout) < 0) {
+            && !server.waitTimeout().hasExpired()) {
           Thread.sleep(POLL);
           peers = peers(admin, cid);
         }

@@ -2,7 +2,7 @@ package dev.pinfold.cli.client.admin;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.pinfold.cli.client.ApiClient;
-import dev.pinfold.cli.client.ServerOptions;
+import dev.pinfold.cli.client.ClientCommand;
 import dev.pinfold.cli.command.Column;
 import dev.pinfold.cli.command.CommandGroup;
 import dev.pinfold.cli.command.CommonOptions;
@@ -14,10 +14,8 @@ import dev.pinfold.cli.command.Subcommands;
 import dev.pinfold.cli.command.Table;
 import dev.pinfold.cli.command.Watching;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -125,18 +123,14 @@ public final class OwnerCommand {
     JsonNode page;
     do {
       page =
-          admin.ask(
-              "GET",
+          admin.get(
               "/v1/owners?"
                   + (counts ? "counts=true&" : "")
                   + "limit="
                   + PAGE
                   + "&after="
-                  + ApiClient.encode(after),
-              null);
-      if (page == null) {
-        return;
-      }
+                  + ApiClient.encode(after));
+
       for (JsonNode owner : page.path("owners")) {
         if (!visit.test(owner)) {
           return;
@@ -197,11 +191,7 @@ public final class OwnerCommand {
     @Nullable String coldAfter;
 
     Map<String, Object> body(CommonOptions common) {
-      Map<String, Object> body = new LinkedHashMap<>();
-      Long pins = pinsMax;
-      if (pins != null) {
-        body.put("pins_max", pins);
-      }
+      Map<String, Object> body = Json.given("pins_max", pinsMax);
       if (bytesMax != null) {
         long bytes = dev.pinfold.base.SizeText.parse(bytesMax);
         if (bytes < 0) {
@@ -209,27 +199,13 @@ public final class OwnerCommand {
         }
         body.put("bytes_max", bytes);
       }
-      Integer requests = requestsPerSecond;
-      if (requests != null) {
-        body.put("requests_per_second", requests);
-      }
-      if (storageClass != null) {
-        body.put("class", storageClass);
-      }
+      body.putAll(Json.given("requests_per_second", requestsPerSecond, "class", storageClass));
       if (allowedClasses != null) {
         body.put(
             "allowed_classes",
             allowedClasses.isEmpty() ? List.of() : List.of(allowedClasses.split(",", -1)));
       }
-      if (tier != null) {
-        body.put("tier", tier);
-      }
-      if (warmAfter != null) {
-        body.put("warm_after", warmAfter);
-      }
-      if (coldAfter != null) {
-        body.put("cold_after", coldAfter);
-      }
+      body.putAll(Json.given("tier", tier, "warm_after", warmAfter, "cold_after", coldAfter));
       return body;
     }
   }
@@ -239,23 +215,18 @@ public final class OwnerCommand {
       name = "create",
       description = "Creates an owner.",
       footer = {"", "Example:", "  pinfold owner create alice --pins-max 100000"})
-  static final class Create implements Callable<Integer> {
-    @Mixin CommonOptions common = new CommonOptions();
-    @Mixin ServerOptions server = new ServerOptions();
+  static final class Create extends ClientCommand {
     @Mixin QuotaOptions quota = new QuotaOptions();
 
     @Parameters(paramLabel = "OWNER", description = "The owner's name.")
     String owner = "";
 
     @Override
-    public Integer call() {
+    protected ExitCode run() {
       Map<String, Object> body = quota.body(common);
       body.put("name", owner);
-      JsonNode made = server.admin().ask("POST", "/v1/owners", Json.text(body));
-      if (made != null) {
-        print(common.output(), made);
-      }
-      return ExitCode.DONE.number();
+      print(common.output(), server.admin().send("POST", "/v1/owners", body));
+      return ExitCode.DONE;
     }
   }
 
@@ -264,14 +235,12 @@ public final class OwnerCommand {
       name = "ls",
       description = "Lists the owners.",
       footer = {"", "Example:", "  pinfold owner ls"})
-  static final class Ls implements Callable<Integer> {
-    @Mixin CommonOptions common = new CommonOptions();
-    @Mixin ServerOptions server = new ServerOptions();
+  static final class Ls extends ClientCommand {
 
     @Mixin Watching watching = new Watching();
 
     @Override
-    public Integer call() throws InterruptedException {
+    protected ExitCode run() throws InterruptedException {
       ApiClient admin = server.admin();
       return watching.run(common, () -> print(admin, common.output()));
     }
@@ -294,20 +263,15 @@ public final class OwnerCommand {
       name = "show",
       description = "Shows an owner's quotas and pin counts by status.",
       footer = {"", "Example:", "  pinfold owner show alice"})
-  static final class Show implements Callable<Integer> {
-    @Mixin CommonOptions common = new CommonOptions();
-    @Mixin ServerOptions server = new ServerOptions();
+  static final class Show extends ClientCommand {
 
     @Parameters(paramLabel = "OWNER", description = "The owner's name.")
     String owner = "";
 
     @Override
-    public Integer call() {
-      JsonNode found = server.admin().ask("GET", "/v1/owners/" + ApiClient.segment(owner), null);
-      if (found != null) {
-        print(common.output(), found);
-      }
-      return ExitCode.DONE.number();
+    protected ExitCode run() {
+      print(common.output(), server.admin().get("/v1/owners/" + ApiClient.segment(owner)));
+      return ExitCode.DONE;
     }
   }
 
@@ -321,9 +285,7 @@ public final class OwnerCommand {
         "  pinfold owner set alice --suspend",
         "  pinfold owner set alice --tier hot --cold-after 90d"
       })
-  static final class Set implements Callable<Integer> {
-    @Mixin CommonOptions common = new CommonOptions();
-    @Mixin ServerOptions server = new ServerOptions();
+  static final class Set extends ClientCommand {
     @Mixin QuotaOptions quota = new QuotaOptions();
 
     @Parameters(paramLabel = "OWNER", description = "The owner's name.")
@@ -336,7 +298,7 @@ public final class OwnerCommand {
     boolean resume;
 
     @Override
-    public Integer call() {
+    protected ExitCode run() {
       Map<String, Object> body = quota.body(common);
       if (suspend || resume) {
         body.put("suspended", suspend);
@@ -345,12 +307,10 @@ public final class OwnerCommand {
         throw common.usage(
             "specify --pins-max, --bytes-max, --requests-per-second, --class, --allow-classes, --tier, --warm-after, --cold-after, or one of --suspend and --resume");
       }
-      JsonNode changed =
-          server.admin().ask("PATCH", "/v1/owners/" + ApiClient.segment(owner), Json.text(body));
-      if (changed != null) {
-        print(common.output(), changed);
-      }
-      return ExitCode.DONE.number();
+      print(
+          common.output(),
+          server.admin().send("PATCH", "/v1/owners/" + ApiClient.segment(owner), body));
+      return ExitCode.DONE;
     }
   }
 }

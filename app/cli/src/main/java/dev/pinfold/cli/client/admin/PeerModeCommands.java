@@ -2,19 +2,15 @@ package dev.pinfold.cli.client.admin;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.pinfold.cli.client.ApiClient;
+import dev.pinfold.cli.client.ClientCommand;
 import dev.pinfold.cli.client.PeerNames;
-import dev.pinfold.cli.client.ServerOptions;
-import dev.pinfold.cli.command.CommonOptions;
 import dev.pinfold.cli.command.ExitCode;
 import dev.pinfold.cli.command.Json;
 import dev.pinfold.cli.command.Output;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -53,7 +49,7 @@ final class PeerModeCommands {
     }
 
     JsonNode set(String id, Map<String, Object> body) {
-      return Objects.requireNonNull(admin.ask("PUT", path(id), Json.text(body)));
+      return admin.send("PUT", path(id), body);
     }
 
     void print(String id, JsonNode mode) {
@@ -72,7 +68,7 @@ final class PeerModeCommands {
       long underReplicated = 0;
       String after = "";
       do {
-        JsonNode page = Objects.requireNonNull(admin.ask("GET", path + after, null));
+        JsonNode page = admin.get(path + after);
         page.path("cids").forEach(cid -> unavailableCid.accept(cid.asText()));
         unavailable += page.path("unavailable").asLong();
         underReplicated += page.path("under_replicated").asLong();
@@ -90,9 +86,7 @@ final class PeerModeCommands {
   }
 
   /// A command on one or more peers.
-  abstract static class OnPeers implements Callable<Integer> {
-    @Mixin CommonOptions common = new CommonOptions();
-    @Mixin ServerOptions server = new ServerOptions();
+  abstract static class OnPeers extends ClientCommand {
 
     @Parameters(paramLabel = "PEER", arity = "1..*", description = PeerCommand.PEER)
     List<String> peers = List.of();
@@ -100,12 +94,12 @@ final class PeerModeCommands {
     abstract ExitCode run(Targets targets) throws InterruptedException;
 
     @Override
-    public Integer call() throws InterruptedException {
+    protected ExitCode run() throws InterruptedException {
       ApiClient admin = server.admin();
       PeerNames names = PeerNames.of(admin);
-      return run(new Targets(
-              admin, names, peers.stream().map(names::id).distinct().toList(), common.output()))
-          .number();
+      return run(
+          new Targets(
+              admin, names, peers.stream().map(names::id).distinct().toList(), common.output()));
     }
   }
 

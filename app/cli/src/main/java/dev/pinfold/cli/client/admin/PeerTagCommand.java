@@ -2,19 +2,15 @@ package dev.pinfold.cli.client.admin;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.pinfold.cli.client.ApiClient;
+import dev.pinfold.cli.client.ClientCommand;
 import dev.pinfold.cli.client.PeerNames;
-import dev.pinfold.cli.client.ServerOptions;
-import dev.pinfold.cli.command.CommonOptions;
 import dev.pinfold.cli.command.ExitCode;
 import dev.pinfold.cli.command.Json;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
-import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -29,9 +25,7 @@ import picocli.CommandLine.Parameters;
       "  pinfold peer tag ams1 --remove rack",
       "Replicas that no longer match their storage class or tier move to other peers."
     })
-final class PeerTagCommand implements Callable<Integer> {
-  @Mixin CommonOptions common = new CommonOptions();
-  @Mixin ServerOptions server = new ServerOptions();
+final class PeerTagCommand extends ClientCommand {
 
   @Parameters(index = "0", paramLabel = "PEER", description = PeerCommand.PEER)
   String peer = "";
@@ -51,7 +45,7 @@ final class PeerTagCommand implements Callable<Integer> {
   }
 
   @Override
-  public Integer call() {
+  protected ExitCode run() {
     if (added.isEmpty() && removed.isEmpty()) {
       throw common.usage("specify a tag as KEY=VALUE, or --remove KEY");
     }
@@ -61,19 +55,15 @@ final class PeerTagCommand implements Callable<Integer> {
     String path = "/v1/peers/" + ApiClient.segment(id);
 
     Map<String, String> tags = new TreeMap<>();
-    Objects.requireNonNull(admin.ask("GET", path, null))
-        .path("tags")
-        .forEachEntry((key, value) -> tags.put(key, value.asText()));
+    admin.get(path).path("tags").forEachEntry((key, value) -> tags.put(key, value.asText()));
     removed.forEach(tags::remove);
     tags.putAll(added);
 
-    JsonNode result =
-        Objects.requireNonNull(
-            admin.ask("PUT", path + "/tags", Json.text(Json.object("tags", tags))));
+    JsonNode result = admin.send("PUT", path + "/tags", Json.object("tags", tags));
     common
         .output()
         .thing(
             result, id, names.shown(id) + ": " + (tags.isEmpty() ? "no tags" : describe(result)));
-    return ExitCode.DONE.number();
+    return ExitCode.DONE;
   }
 }

@@ -2,22 +2,18 @@ package dev.pinfold.cli.client.admin;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.pinfold.cli.client.ApiClient;
-import dev.pinfold.cli.client.ServerOptions;
+import dev.pinfold.cli.client.ClientCommand;
 import dev.pinfold.cli.command.Column;
 import dev.pinfold.cli.command.CommandGroup;
-import dev.pinfold.cli.command.CommonOptions;
 import dev.pinfold.cli.command.ExitCode;
-import dev.pinfold.cli.command.Json;
 import dev.pinfold.cli.command.Subcommands;
 import dev.pinfold.cli.command.Table;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -56,9 +52,7 @@ public final class PublishCommand {
         "  pinfold publish add archive --owner library --tag public",
         "  pinfold publish add everything --all"
       })
-  static final class Add implements Callable<Integer> {
-    @Mixin CommonOptions common = new CommonOptions();
-    @Mixin ServerOptions server = new ServerOptions();
+  static final class Add extends ClientCommand {
 
     @Parameters(paramLabel = "NAME", description = "The pinset's name, which is part of its URL.")
     String name = "";
@@ -73,7 +67,7 @@ public final class PublishCommand {
     boolean all;
 
     @Override
-    public Integer call() {
+    protected ExitCode run() {
       if (all != (owner == null && tag == null)) {
         throw common.usage("specify --owner, --tag or both, or else --all");
       }
@@ -81,13 +75,10 @@ public final class PublishCommand {
       body.put("owner", owner);
       body.put("tag", tag);
       body.put("all", all);
-      JsonNode made =
-          server.admin().ask("PUT", PATH + "/" + ApiClient.segment(name), Json.text(body));
-      if (made != null) {
-        String path = made.path("path").asText();
-        common.output().thing(made, name, "published at " + path + " of the Pinning Service API");
-      }
-      return ExitCode.DONE.number();
+      JsonNode made = server.admin().send("PUT", PATH + "/" + ApiClient.segment(name), body);
+      String path = made.path("path").asText();
+      common.output().thing(made, name, "published at " + path + " of the Pinning Service API");
+      return ExitCode.DONE;
     }
   }
 
@@ -96,13 +87,11 @@ public final class PublishCommand {
       name = "ls",
       description = "Lists the published pinsets.",
       footer = {"", "Example:", "  pinfold publish ls"})
-  static final class Ls implements Callable<Integer> {
-    @Mixin CommonOptions common = new CommonOptions();
-    @Mixin ServerOptions server = new ServerOptions();
+  static final class Ls extends ClientCommand {
 
     @Override
-    public Integer call() {
-      JsonNode found = server.admin().ask("GET", PATH, null);
+    protected ExitCode run() {
+      JsonNode found = server.admin().get(PATH);
       try (Table table =
           common
               .output()
@@ -111,20 +100,18 @@ public final class PublishCommand {
                   Column.whole("OWNER"),
                   Column.whole("TAG"),
                   Column.whole("PATH"))) {
-        if (found != null) {
-          for (JsonNode one : found.path("publications")) {
-            table.row(
-                one,
-                one.path("name").asText(),
-                one.path("owner").asText("(all)"),
-                one.path("tag").asText("(any)"),
-                one.path("active").asBoolean(true)
-                    ? one.path("path").asText()
-                    : "(not served: the owner is restricted or removed)");
-          }
+        for (JsonNode one : found.path("publications")) {
+          table.row(
+              one,
+              one.path("name").asText(),
+              one.path("owner").asText("(all)"),
+              one.path("tag").asText("(any)"),
+              one.path("active").asBoolean(true)
+                  ? one.path("path").asText()
+                  : "(not served: the owner is restricted or removed)");
         }
       }
-      return ExitCode.DONE.number();
+      return ExitCode.DONE;
     }
   }
 
@@ -133,18 +120,16 @@ public final class PublishCommand {
       name = "rm",
       description = "Stops publishing a pinset. Followers keep their pins.",
       footer = {"", "Example:", "  pinfold publish rm archive"})
-  static final class Rm implements Callable<Integer> {
-    @Mixin CommonOptions common = new CommonOptions();
-    @Mixin ServerOptions server = new ServerOptions();
+  static final class Rm extends ClientCommand {
 
     @Parameters(paramLabel = "NAME", description = "The pinset's name.")
     String name = "";
 
     @Override
-    public Integer call() {
+    protected ExitCode run() {
       server.admin().ask("DELETE", PATH + "/" + ApiClient.segment(name), null);
       common.output().note("unpublished " + name);
-      return ExitCode.DONE.number();
+      return ExitCode.DONE;
     }
   }
 }

@@ -2,10 +2,9 @@ package dev.pinfold.cli.client.admin;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.pinfold.cli.client.ApiClient;
-import dev.pinfold.cli.client.ServerOptions;
+import dev.pinfold.cli.client.ClientCommand;
 import dev.pinfold.cli.command.Column;
 import dev.pinfold.cli.command.CommandGroup;
-import dev.pinfold.cli.command.CommonOptions;
 import dev.pinfold.cli.command.ExitCode;
 import dev.pinfold.cli.command.Json;
 import dev.pinfold.cli.command.Output;
@@ -13,15 +12,12 @@ import dev.pinfold.cli.command.PrivateFile;
 import dev.pinfold.cli.command.Subcommands;
 import dev.pinfold.cli.command.Table;
 import java.nio.file.Path;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -67,9 +63,7 @@ public final class TokenCommand {
         "  pinfold token create --join --tag region=eu --to join.token",
         "  pinfold token create --peer 12D3KooW... --to agent.token"
       })
-  static final class Create implements Callable<Integer> {
-    @Mixin CommonOptions common = new CommonOptions();
-    @Mixin ServerOptions server = new ServerOptions();
+  static final class Create extends ClientCommand {
 
     @Parameters(
         paramLabel = "OWNER",
@@ -145,7 +139,7 @@ public final class TokenCommand {
     @Nullable Path to;
 
     @Override
-    public Integer call() {
+    protected ExitCode run() {
       if (join || peer != null) {
         if (owner != null || right != null || (peer != null && (join || label != null))) {
           throw common.usage(
@@ -163,45 +157,23 @@ public final class TokenCommand {
       if (to != null) {
         PrivateFile.requireAbsent(to);
       }
-      Map<String, Object> body = new LinkedHashMap<>();
-      String word = right;
-      if (word != null) {
-        body.put("right", word);
-      }
-      String text = label;
-      if (text != null) {
-        body.put("label", text);
-      }
-      String time = expireIn;
-      if (time != null) {
-        body.put("expires_in", time);
-      }
-      if (networks != null) {
-        body.put("networks", networks);
-      }
-      if (classes != null) {
-        body.put("classes", classes);
-      }
-      if (tags != null) {
-        body.put("tags", tags);
-      }
-      JsonNode token = server.admin().ask("POST", tokens(owner), Json.text(body));
+      Map<String, Object> body = Json.given("right", right, "label", label, "expires_in", expireIn);
+      body.putAll(Json.given("networks", networks, "classes", classes, "tags", tags));
+      JsonNode token = server.admin().send("POST", tokens(owner), body);
       Output output = common.output();
-      if (token != null) {
-        String secret = token.path("token").asText();
-        if (to == null) {
-          output.thing(token, secret, secret);
-        } else {
-          PrivateFile.write(to, secret + "\n");
-        }
-        output.note(
-            "created token "
-                + token.path("id").asText()
-                + " for "
-                + (owner == null ? label : owner)
-                + "; save it now, because the server stores only its hash");
+      String secret = token.path("token").asText();
+      if (to == null) {
+        output.thing(token, secret, secret);
+      } else {
+        PrivateFile.write(to, secret + "\n");
       }
-      return ExitCode.DONE.number();
+      output.note(
+          "created token "
+              + token.path("id").asText()
+              + " for "
+              + (owner == null ? label : owner)
+              + "; save it now, because the server stores only its hash");
+      return ExitCode.DONE;
     }
   }
 
@@ -210,11 +182,8 @@ public final class TokenCommand {
       name = "ls",
       description = "Lists tokens. Secrets are not shown.",
       footer = {"", "Examples:", "  pinfold token ls alice", "  pinfold token ls"})
-  static final class Ls implements Callable<Integer> {
+  static final class Ls extends ClientCommand {
     private static final int LABEL_LEAST = 12;
-
-    @Mixin CommonOptions common = new CommonOptions();
-    @Mixin ServerOptions server = new ServerOptions();
 
     @Parameters(
         paramLabel = "OWNER",
@@ -223,8 +192,8 @@ public final class TokenCommand {
     @Nullable String owner;
 
     @Override
-    public Integer call() {
-      JsonNode found = server.admin().ask("GET", tokens(owner), null);
+    protected ExitCode run() {
+      JsonNode found = server.admin().get(tokens(owner));
       Output output = common.output();
       try (Table table =
           output.table(
@@ -236,11 +205,9 @@ public final class TokenCommand {
               Column.whole("NETWORKS").wide(),
               Column.whole("CLASSES").wide(),
               Column.whole("TAGS").wide())) {
-        if (found != null) {
-          found.path("tokens").forEach(token -> row(table, token, output));
-        }
+        found.path("tokens").forEach(token -> row(table, token, output));
       }
-      return ExitCode.DONE.number();
+      return ExitCode.DONE;
     }
 
     private static void row(Table table, JsonNode token, Output output) {
@@ -268,18 +235,16 @@ public final class TokenCommand {
       name = "rm",
       description = "Revokes a token.",
       footer = {"", "Example:", "  pinfold token rm 3fa1c09b77d2"})
-  static final class Rm implements Callable<Integer> {
-    @Mixin CommonOptions common = new CommonOptions();
-    @Mixin ServerOptions server = new ServerOptions();
+  static final class Rm extends ClientCommand {
 
     @Parameters(paramLabel = "ID", description = "The token ID, as shown by \"pinfold token ls\".")
     String id = "";
 
     @Override
-    public Integer call() {
+    protected ExitCode run() {
       server.admin().ask("DELETE", "/v1/tokens/" + ApiClient.segment(id), null);
       common.output().note("revoked token " + id);
-      return ExitCode.DONE.number();
+      return ExitCode.DONE;
     }
   }
 }

@@ -2,25 +2,20 @@ package dev.pinfold.cli.client.admin;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.pinfold.cli.client.ApiClient;
-import dev.pinfold.cli.client.ServerOptions;
+import dev.pinfold.cli.client.ClientCommand;
 import dev.pinfold.cli.command.Column;
 import dev.pinfold.cli.command.CommandGroup;
-import dev.pinfold.cli.command.CommonOptions;
 import dev.pinfold.cli.command.ExitCode;
 import dev.pinfold.cli.command.Json;
 import dev.pinfold.cli.command.Output;
 import dev.pinfold.cli.command.Subcommands;
 import dev.pinfold.cli.command.Table;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -61,9 +56,7 @@ public final class WebhookCommand {
   }
 
   /// A command on one webhook.
-  abstract static class OfOne implements Callable<Integer> {
-    @Mixin CommonOptions common = new CommonOptions();
-    @Mixin ServerOptions server = new ServerOptions();
+  abstract static class OfOne extends ClientCommand {
 
     @Parameters(index = "0", paramLabel = "OWNER", description = "The owner of the webhook.")
     String owner = "";
@@ -76,28 +69,15 @@ public final class WebhookCommand {
     }
 
     JsonNode ask(String method, String rest, @Nullable Map<String, Object> body) {
-      return Objects.requireNonNull(
-          server.admin().ask(method, path() + rest, body == null ? null : Json.text(body)));
+      return server.admin().send(method, path() + rest, body);
     }
   }
 
-  /// Builds a request body from alternating names and values, without the null values.
-  static Map<String, Object> given(@Nullable Object... namesAndValues) {
-    Map<String, Object> body = new LinkedHashMap<>();
-    for (int i = 0; i < namesAndValues.length; i += 2) {
-      Object value = namesAndValues[i + 1];
-      if (value != null) {
-        body.put(String.valueOf(namesAndValues[i]), value);
-      }
-    }
-    return body;
-  }
-
-  private static int printSecret(JsonNode webhook, Output output, String note) {
+  private static ExitCode printSecret(JsonNode webhook, Output output, String note) {
     String secret = webhook.path("secret").asText();
     output.thing(webhook, webhook.path("id").asText(), secret);
     output.note(note + "; save the secret now, because it is not shown again");
-    return ExitCode.DONE.number();
+    return ExitCode.DONE;
   }
 
   @Command(
@@ -108,9 +88,7 @@ public final class WebhookCommand {
         "Examples:",
         "  pinfold webhook create alice https://example.org/hook --events pin.failed"
       })
-  static final class Create implements Callable<Integer> {
-    @Mixin CommonOptions common = new CommonOptions();
-    @Mixin ServerOptions server = new ServerOptions();
+  static final class Create extends ClientCommand {
 
     @Parameters(index = "0", paramLabel = "OWNER", description = "The owner of the events.")
     String owner = "";
@@ -129,9 +107,14 @@ public final class WebhookCommand {
     @Nullable String description;
 
     @Override
-    public Integer call() {
-      String body = Json.text(given("url", url, "events", events, "description", description));
-      JsonNode webhook = Objects.requireNonNull(server.admin().ask("POST", path(owner), body));
+    protected ExitCode run() {
+      JsonNode webhook =
+          server
+              .admin()
+              .send(
+                  "POST",
+                  path(owner),
+                  Json.given("url", url, "events", events, "description", description));
       return printSecret(
           webhook, common.output(), "created webhook " + webhook.path("id").asText());
     }
@@ -141,9 +124,7 @@ public final class WebhookCommand {
       name = "ls",
       description = "Lists webhooks with their delivery state.",
       footer = {"", "Examples:", "  pinfold webhook ls", "  pinfold webhook ls alice"})
-  static final class Ls implements Callable<Integer> {
-    @Mixin CommonOptions common = new CommonOptions();
-    @Mixin ServerOptions server = new ServerOptions();
+  static final class Ls extends ClientCommand {
 
     @Parameters(
         paramLabel = "OWNER",
@@ -152,7 +133,7 @@ public final class WebhookCommand {
     @Nullable String owner;
 
     @Override
-    public Integer call() {
+    protected ExitCode run() {
       ApiClient admin = server.admin();
       String path = owner == null ? "/v1/webhooks" : path(owner);
       try (Table table =
@@ -169,12 +150,12 @@ public final class WebhookCommand {
         String next = "";
         while (next != null) {
           String query = next.isEmpty() ? "" : "?after=" + ApiClient.encode(next);
-          JsonNode page = Objects.requireNonNull(admin.ask("GET", path + query, null));
+          JsonNode page = admin.get(path + query);
           page.path("webhooks").forEach(webhook -> row(table, webhook));
           next = page.path("next").textValue();
         }
       }
-      return ExitCode.DONE.number();
+      return ExitCode.DONE;
     }
 
     private static void row(Table table, JsonNode webhook) {
@@ -216,11 +197,12 @@ public final class WebhookCommand {
     boolean disable;
 
     @Override
-    public Integer call() {
+    protected ExitCode run() {
       if (enable && disable) {
         throw common.usage("specify either --enable or --disable");
       }
-      Map<String, Object> body = given("url", url, "events", events, "description", description);
+      Map<String, Object> body =
+          Json.given("url", url, "events", events, "description", description);
       if (enable || disable) {
         body.put("enabled", enable);
       }
@@ -228,7 +210,7 @@ public final class WebhookCommand {
         throw common.usage("specify at least one change, such as --url or --enable");
       }
       common.output().thing(ask("PATCH", "", body), id, "changed webhook " + id);
-      return ExitCode.DONE.number();
+      return ExitCode.DONE;
     }
   }
 
@@ -238,7 +220,7 @@ public final class WebhookCommand {
       footer = {"", "Examples:", "  pinfold webhook rotate alice wh_3f9c2a7e51d04b68"})
   static final class Rotate extends OfOne {
     @Override
-    public Integer call() {
+    protected ExitCode run() {
       return printSecret(
           ask("POST", "/rotate", null), common.output(), "rotated the secret of " + id);
     }
@@ -250,10 +232,10 @@ public final class WebhookCommand {
       footer = {"", "Examples:", "  pinfold webhook rm alice wh_3f9c2a7e51d04b68"})
   static final class Rm extends OfOne {
     @Override
-    public Integer call() {
+    protected ExitCode run() {
       server.admin().ask("DELETE", path(), null);
       common.output().thing(Json.object("id", id, "removed", true), id, "removed webhook " + id);
-      return ExitCode.DONE.number();
+      return ExitCode.DONE;
     }
   }
 }

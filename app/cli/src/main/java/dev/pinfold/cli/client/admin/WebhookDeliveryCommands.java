@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.pinfold.cli.client.ApiClient;
 import dev.pinfold.cli.command.Column;
 import dev.pinfold.cli.command.ExitCode;
+import dev.pinfold.cli.command.Json;
 import dev.pinfold.cli.command.Output;
 import dev.pinfold.cli.command.Table;
 import java.util.Map;
@@ -24,11 +25,11 @@ final class WebhookDeliveryCommands {
       footer = {"", "Examples:", "  pinfold webhook test alice wh_3f9c2a7e51d04b68"})
   static final class Test extends WebhookCommand.OfOne {
     @Override
-    public Integer call() {
+    protected ExitCode run() {
       JsonNode queued = ask("POST", "/test", null);
       String message = queued.path("id").asText();
       common.output().thing(queued, message, "queued " + message);
-      return ExitCode.DONE.number();
+      return ExitCode.DONE;
     }
   }
 
@@ -50,7 +51,7 @@ final class WebhookDeliveryCommands {
     int limit = 100;
 
     @Override
-    public Integer call() {
+    protected ExitCode run() {
       if (limit < 1) {
         throw common.usage("--limit must be at least 1");
       }
@@ -83,7 +84,7 @@ final class WebhookDeliveryCommands {
           next = page.path("next").textValue();
         }
       }
-      return ExitCode.DONE.number();
+      return ExitCode.DONE;
     }
   }
 
@@ -112,16 +113,15 @@ final class WebhookDeliveryCommands {
     @Nullable String since;
 
     @Override
-    public Integer call() {
-      Map<String, Object> filter =
-          WebhookCommand.given("id", message, "state", state, "since", since);
+    protected ExitCode run() {
+      Map<String, Object> filter = Json.given("id", message, "state", state, "since", since);
       if (filter.isEmpty()) {
         throw common.usage("select the messages with --message, --state or --since");
       }
       JsonNode result = ask("POST", "/replay", filter);
       String count = result.path("replayed").asText();
       common.output().thing(result, count, "messages queued again: " + count);
-      return ExitCode.DONE.number();
+      return ExitCode.DONE;
     }
   }
 }

@@ -2,18 +2,15 @@ package dev.pinfold.cli.client.pins;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.pinfold.cli.client.ApiClient;
+import dev.pinfold.cli.client.ClientCommand;
 import dev.pinfold.cli.client.PeerNames;
 import dev.pinfold.cli.client.PinPaths;
-import dev.pinfold.cli.client.ServerOptions;
-import dev.pinfold.cli.command.CommonOptions;
 import dev.pinfold.cli.command.ExitCode;
-import dev.pinfold.cli.command.Json;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -31,12 +28,11 @@ import picocli.CommandLine.Parameters;
       "  pinfold pin add -r 2 --expire-in 72h CID1 CID2",
       "  pinfold pin add --tag backup --tag 2026 --priority high CID",
       "  pinfold pin add --wait CID",
+      "  pinfold pin add --server https://pins.example.org --token-file alice.token CID",
       "  pinfold pin add --track --keep 3 /ipns/example.org"
     })
-final class PinAddCommand implements Callable<Integer> {
+final class PinAddCommand extends ClientCommand {
 
-  @Mixin CommonOptions common = new CommonOptions();
-  @Mixin ServerOptions server = new ServerOptions();
   @Mixin PinWaitOptions waiting = new PinWaitOptions();
   @Mixin TrackOptions tracking = new TrackOptions();
 
@@ -121,12 +117,17 @@ final class PinAddCommand implements Callable<Integer> {
   @Nullable String owner;
 
   @Override
-  public Integer call() throws InterruptedException {
+  protected ExitCode run() throws InterruptedException {
     if (track) {
       return track();
     }
     if (owner != null || !tracking.fields().isEmpty()) {
       throw common.usage("--owner, --interval and --keep need --track");
+    }
+    waiting.start(common, server);
+    OwnerRequests own = OwnerRequests.connect(server);
+    if (own != null) {
+      return addAsOwner(own);
     }
     ApiClient cluster = server.cluster();
     Map<String, @Nullable Object> options = options(cluster);
@@ -136,10 +137,25 @@ final class PinAddCommand implements Callable<Integer> {
       JsonNode pin = cluster.ask("POST", path + PinPaths.query(options), null);
       code = waiting.print(cluster, pin, "pinned", common, code);
     }
-    return code.number();
+    return code;
   }
 
-  private int track() {
+  private ExitCode addAsOwner(OwnerRequests own) throws InterruptedException {
+    if ("direct".equals(checkedMode()) || allocations != null) {
+      throw common.usage("--mode direct and --allocations are not available with an owner's token");
+    }
+    Map<String, @Nullable Object> change = adminOptions();
+    change.put("add_tags", tags);
+    change.put("expire_in", expireIn);
+    change.values().removeIf(Objects::isNull);
+    ExitCode code = ExitCode.DONE;
+    for (String cid : cids) {
+      code = waiting.print(own, own.add(CidText.of(cid), change, storage), common, code);
+    }
+    return code;
+  }
+
+  private ExitCode track() {
     if (mode != null || expireIn != null || waiting.wait) {
       throw common.usage("--track cannot be combined with --mode, --expire-in or --wait");
     }
@@ -151,29 +167,34 @@ final class PinAddCommand implements Callable<Integer> {
     }
     for (String path : cids) {
       body.put("path", path);
-      JsonNode tracked =
-          Objects.requireNonNull(admin.ask("POST", TrackCommand.PATH, Json.text(body)));
+      JsonNode tracked = admin.send("POST", TrackCommand.PATH, body);
       String id = tracked.path("id").asText();
       common.output().thing(tracked, id, "tracking " + tracked.path("path").asText() + " as " + id);
     }
-    return ExitCode.DONE.number();
+    return ExitCode.DONE;
   }
 
-  private Map<String, @Nullable Object> trackedOptions(ApiClient admin) {
+  /// Returns the options that requests and tracked names have in common in the admin API.
+  private Map<String, @Nullable Object> adminOptions() {
     Map<String, @Nullable Object> options = new LinkedHashMap<>();
     options.put("name", name);
     options.put("replication_min", replication == null ? replicationMin : replication);
     options.put("replication_max", replication == null ? replicationMax : replication);
+    options.put("origins", origins == null ? null : List.of(origins.split(",", -1)));
+    options.put("metadata", metadata);
+    options.put("priority", priority);
+    return options;
+  }
+
+  private Map<String, @Nullable Object> trackedOptions(ApiClient admin) {
+    Map<String, @Nullable Object> options = adminOptions();
     if (allocations != null) {
       PeerNames peers = PeerNames.of(admin);
       options.put(
           "user_allocations", List.of(allocations.split(",", -1)).stream().map(peers::id).toList());
     }
-    options.put("origins", origins == null ? null : List.of(origins.split(",", -1)));
-    options.put("metadata", metadata);
     options.put("tags", tags);
     storage.addTo(options);
-    options.put("priority", priority);
     options.values().removeIf(Objects::isNull);
     return options;
   }

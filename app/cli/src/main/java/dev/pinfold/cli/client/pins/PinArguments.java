@@ -41,24 +41,27 @@ final class PinArguments {
     return cids;
   }
 
-  /// Finds the CID of a request. The ID contains its creation millisecond, which narrows the search
-  /// for each owner.
-  private static String requested(RequestId id, ApiClient admin) {
+  /// Returns a filter for the millisecond in which a request was created, which its ID contains.
+  static Map<String, @Nullable Object> createdWith(RequestId id) {
     Map<String, @Nullable Object> query = new LinkedHashMap<>();
     query.put("after", Rfc3339.format(Instant.ofEpochMilli(id.millis() - 1)));
     query.put("before", Rfc3339.format(Instant.ofEpochMilli(id.millis() + 1)));
+    return query;
+  }
+
+  /// Finds the CID of a request of any owner.
+  private static String requested(RequestId id, ApiClient admin) {
+    Map<String, @Nullable Object> query = createdWith(id);
     query.put("limit", 1_000);
     String[] cid = {null};
     OwnerCommand.each(
         admin,
         owner -> {
           query.put("owner", owner.path("name").asText());
-          JsonNode page = admin.ask("GET", "/v1/pins" + PinPaths.query(query), null);
-          if (page != null) {
-            for (JsonNode request : page.path("pins")) {
-              if (request.path("id").asText().equals(id.toString())) {
-                cid[0] = request.path("cid").asText();
-              }
+          JsonNode page = admin.get("/v1/pins" + PinPaths.query(query));
+          for (JsonNode request : page.path("pins")) {
+            if (request.path("id").asText().equals(id.toString())) {
+              cid[0] = request.path("cid").asText();
             }
           }
           return cid[0] == null;

@@ -2,14 +2,14 @@ package dev.pinfold.cli.client.pins;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.pinfold.cli.client.ApiClient;
+import dev.pinfold.cli.client.ClientCommand;
 import dev.pinfold.cli.client.ListOptions;
-import dev.pinfold.cli.client.ServerOptions;
 import dev.pinfold.cli.command.Column;
-import dev.pinfold.cli.command.CommonOptions;
+import dev.pinfold.cli.command.ExitCode;
 import dev.pinfold.cli.command.Table;
 import dev.pinfold.cli.command.Watching;
-import java.util.Objects;
-import java.util.concurrent.Callable;
+import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -32,10 +32,7 @@ import picocli.CommandLine.Parameters;
       "  pinfold pin ls --health unavailable",
       "  pinfold pin ls CID --json"
     })
-final class PinListCommand implements Callable<Integer> {
-
-  @Mixin CommonOptions common = new CommonOptions();
-  @Mixin ServerOptions server = new ServerOptions();
+final class PinListCommand extends ClientCommand {
 
   @Option(
       names = "--filter",
@@ -61,7 +58,7 @@ final class PinListCommand implements Callable<Integer> {
   @Nullable String cid;
 
   @Override
-  public Integer call() throws InterruptedException {
+  protected ExitCode run() throws InterruptedException {
     if (cid != null && labels.areGiven()) {
       throw common.usage("a CID cannot be combined with --tag or --priority");
     }
@@ -74,10 +71,22 @@ final class PinListCommand implements Callable<Integer> {
       long limit = list.max(common);
       return watching.run(common, () -> printByHealth(admin, wanted, limit));
     }
+    long max = list.max(common);
+    OwnerRequests own = OwnerRequests.connect(server);
+    if (own != null) {
+      if (!List.of("pin", "all").contains(filter)) {
+        throw common.usage("--filter is not available with an owner's token");
+      }
+      PinPrinter printer = new PinPrinter(common.output());
+      return watching.run(common, () -> printer.requests(requests(own).limit(max)));
+    }
     ApiClient cluster = server.cluster();
     String one = cid == null ? null : PinArguments.cid(cid, server);
-    long max = list.max(common);
     return watching.run(common, () -> print(cluster, one, max));
+  }
+
+  private Stream<JsonNode> requests(OwnerRequests own) {
+    return cid == null ? own.list(labels.parameters()) : own.require(cid).stream();
   }
 
   /// Prints the first request of each pin. The server lists the requests of a pin consecutively.
@@ -89,7 +98,7 @@ final class PinListCommand implements Callable<Integer> {
       long left = max;
       for (String next = ""; next != null && left > 0; ) {
         String cursor = next.isEmpty() ? "" : "&cursor=" + ApiClient.encode(next);
-        JsonNode page = Objects.requireNonNull(admin.ask("GET", path + cursor, null));
+        JsonNode page = admin.get(path + cursor);
         for (JsonNode request : page.path("pins")) {
           String current = request.path("cid").asText();
           if (!current.equals(previous) && left-- > 0) {

@@ -2,14 +2,11 @@ package dev.pinfold.cli.client.pins;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.pinfold.base.SizeText;
-import dev.pinfold.cli.client.ServerOptions;
-import dev.pinfold.cli.command.CommonOptions;
+import dev.pinfold.cli.client.ClientCommand;
 import dev.pinfold.cli.command.ExitCode;
-import dev.pinfold.cli.command.Json;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -25,10 +22,7 @@ import picocli.CommandLine.Option;
       "  pinfold upload-url --owner alice --bytes-max 100MiB --expire-in 1h",
       "  curl -F file=@photo.jpg \"$(pinfold upload-url --bytes-max 10MiB)\""
     })
-public final class UploadUrlCommand implements Callable<Integer> {
-
-  @Mixin CommonOptions common = new CommonOptions();
-  @Mixin ServerOptions server = new ServerOptions();
+public final class UploadUrlCommand extends ClientCommand {
 
   @Option(
       names = "--bytes-max",
@@ -64,7 +58,7 @@ public final class UploadUrlCommand implements Callable<Integer> {
   boolean wrap;
 
   @Override
-  public Integer call() {
+  protected ExitCode run() {
     long bytes = SizeText.parse(bytesMax);
     if (bytes < 1) {
       throw common.usage("--bytes-max must be a size such as 100MiB");
@@ -78,10 +72,9 @@ public final class UploadUrlCommand implements Callable<Integer> {
     body.put("format", car ? "car" : "unixfs");
     body.put("wrap", wrap);
     body.values().removeIf(Objects::isNull);
-    JsonNode created =
-        Objects.requireNonNull(server.admin().ask("POST", "/v1/upload-urls", Json.text(body)));
+    JsonNode created = server.admin().send("POST", "/v1/upload-urls", body);
     String url = created.path("url").asText();
     common.output().thing(created, url, url);
-    return ExitCode.DONE.number();
+    return ExitCode.DONE;
   }
 }

@@ -5,18 +5,15 @@ import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.cli.client.ApiClient;
-import dev.pinfold.cli.client.ServerOptions;
-import dev.pinfold.cli.command.CommonOptions;
+import dev.pinfold.cli.client.ClientCommand;
 import dev.pinfold.cli.command.ExitCode;
 import dev.pinfold.cli.command.Json;
 import dev.pinfold.cli.command.Output;
 import dev.pinfold.cli.command.Progress;
 import java.util.Locale;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -44,7 +41,7 @@ import picocli.CommandLine.Parameters;
           + " A migration continues if this command is interrupted or the server restarts. After"
           + " \"finalise\", set \"store\" in the configuration to the target store."
     })
-public final class MigrateCommand implements Callable<Integer> {
+public final class MigrateCommand extends ClientCommand {
 
   private static final String PATH = "/v1/move";
   private static final long LOOK_EVERY_MILLIS = 500;
@@ -64,9 +61,6 @@ public final class MigrateCommand implements Callable<Integer> {
       return name().toLowerCase(Locale.ROOT);
     }
   }
-
-  @Mixin CommonOptions common = new CommonOptions();
-  @Mixin ServerOptions server = new ServerOptions();
 
   @Parameters(
       arity = "0..1",
@@ -102,7 +96,7 @@ public final class MigrateCommand implements Callable<Integer> {
   boolean noWait;
 
   @Override
-  public Integer call() throws InterruptedException {
+  protected ExitCode run() throws InterruptedException {
     Output output = common.output();
     ApiClient api = server.admin();
     String target = to;
@@ -121,26 +115,22 @@ public final class MigrateCommand implements Callable<Integer> {
     }
     JsonNode status =
         told == null
-            ? api.ask("PATCH", PATH, Json.text(Json.object("rate", limit)))
-            : told == Step.STATUS
-                ? api.ask("GET", PATH, null)
-                : api.ask("POST", PATH + "/" + told, null);
-    print(present(status), output);
-    return ExitCode.DONE.number();
+            ? api.send("PATCH", PATH, Json.object("rate", limit))
+            : told == Step.STATUS ? api.get(PATH) : api.send("POST", PATH + "/" + told, null);
+    print(status, output);
+    return ExitCode.DONE;
   }
 
-  private int begin(ApiClient api, String target, int limit, Output output)
+  private ExitCode begin(ApiClient api, String target, int limit, Output output)
       throws InterruptedException {
     String expected = from;
-    String body = Json.text(Json.object("to", target, "rate", limit));
     if (expected != null && expected.equals(target)) {
       throw new ProblemException(
           Problem.of(
               Problem.Kind.INVALID, ErrorCodes.USAGE, "--from and --to name the same store"));
     }
     if (dryRun || expected != null) {
-      JsonNode found =
-          present(api.ask("POST", PATH, Json.text(Json.object("to", target, "dry_run", true))));
+      JsonNode found = api.send("POST", PATH, Json.object("to", target, "dry_run", true));
       String serving = found.path("from").asText();
       if (expected != null && !expected.equals(serving)) {
         throw new ProblemException(
@@ -158,15 +148,15 @@ public final class MigrateCommand implements Callable<Integer> {
                 : String.format(
                     "%,d pins can be migrated from %s to %s",
                     found.path("pins").asLong(), serving, target));
-        return ExitCode.DONE.number();
+        return ExitCode.DONE;
       }
     }
-    JsonNode status = present(api.ask("POST", PATH, body));
+    JsonNode status = api.send("POST", PATH, Json.object("to", target, "rate", limit));
     if (!noWait) {
       status = follow(api, status, output);
     }
     print(status, output);
-    return ExitCode.DONE.number();
+    return ExitCode.DONE;
   }
 
   /// Shows progress until the target is ready or the migration is paused or aborted.
@@ -184,21 +174,10 @@ public final class MigrateCommand implements Callable<Integer> {
         // Each pin is copied once and then compared once in each direction.
         progress.at(done, done, 3 * status.path("pins").asLong());
         Thread.sleep(LOOK_EVERY_MILLIS);
-        status = present(api.ask("GET", PATH, null));
+        status = api.get(PATH);
       }
     }
     return status;
-  }
-
-  private static JsonNode present(@Nullable JsonNode answer) {
-    if (answer == null) {
-      throw new ProblemException(
-          Problem.of(
-              Problem.Kind.UNAVAILABLE,
-              ErrorCodes.EMPTY_ANSWER,
-              "the server returned an empty response"));
-    }
-    return answer;
   }
 
   private static void print(JsonNode status, Output output) {
