@@ -22,6 +22,7 @@ import dev.pinfold.cli.client.pins.EventsCommand;
 import dev.pinfold.cli.client.pins.PinCommand;
 import dev.pinfold.cli.client.pins.SearchCommand;
 import dev.pinfold.cli.client.pins.TrackCommand;
+import dev.pinfold.cli.client.pins.UploadCommand;
 import dev.pinfold.cli.client.pins.UploadUrlCommand;
 import dev.pinfold.cli.client.transfer.ExportCommand;
 import dev.pinfold.cli.client.transfer.ImportCommand;
@@ -211,6 +212,7 @@ public final class Pinfold implements RootCommand, Runnable {
             .withGroup(PinCommand.NAME, PinCommand::commandLine)
             .withGroup(TrackCommand.NAME, TrackCommand::commandLine)
             .with("add", AddCommand::new)
+            .withGroup(UploadCommand.NAME, UploadCommand::commandLine)
             .with("upload-url", UploadUrlCommand::new)
             .with("search", SearchCommand::new)
             .with("import", ImportCommand::new)

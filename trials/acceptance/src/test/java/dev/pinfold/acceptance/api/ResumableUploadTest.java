@@ -104,6 +104,54 @@ class ResumableUploadTest {
     }
   }
 
+  /// Starts `pinfold add`, and kills it in the middle of the content.
+  private static void addAndKill(InterruptedUpload upload) throws Exception {
+    Path pid = Files.createTempFile(directory, "add", ".pid");
+    ProcessBuilder command = add(upload, upload.file());
+    command
+        .command()
+        .addAll(0, List.of("sh", "-c", "echo $$ >\"$0\"; exec \"$@\"", pid.toString()));
+    upload.start(command);
+    upload.awaitStall(server);
+    ProcessHandle process =
+        ProcessHandle.of(Long.parseLong(Files.readString(pid).strip())).orElseThrow();
+    process.destroyForcibly();
+    process.onExit().get();
+    assertNotEquals(0, upload.resume().status());
+  }
+
+  @Test
+  void add_repeatedAfterItWasKilled_sendsOnlyTheRest() throws Exception {
+    try (InterruptedUpload upload =
+        new InterruptedUpload(directory.resolve("killed"), server.pinning())) {
+      addAndKill(upload);
+
+      String output = Programs.run(add(upload, upload.file())).orFail().output();
+
+      upload.checkStored(host, output.split(" ", 2)[0]);
+      assertEquals(List.of(), InterruptedUpload.parts(server));
+    }
+  }
+
+  @Test
+  void uploadRm_uploadOfAKilledCommand_removesIt() throws Exception {
+    String address = "--server=" + server.pinning().base();
+    String credential = "--token-file=" + tokenFile;
+    try (InterruptedUpload upload =
+        new InterruptedUpload(directory.resolve("abandoned"), server.pinning())) {
+      addAndKill(upload);
+      String id =
+          PinfoldCommand.run("upload", "ls", "-o", "name", address, credential)
+              .orFail()
+              .output()
+              .strip();
+
+      PinfoldCommand.run("upload", "rm", id, address, credential).orFail();
+
+      assertEquals(List.of(), InterruptedUpload.parts(server));
+    }
+  }
+
   @Test
   void add_fileChangedMeanwhile_failsAndTerminatesTheUpload() throws Exception {
     Path site = directory.resolve("changing");

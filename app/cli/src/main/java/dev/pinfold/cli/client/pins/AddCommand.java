@@ -6,10 +6,10 @@ import dev.pinfold.base.DurationText;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.cli.client.ApiClient;
+import dev.pinfold.cli.client.ClientCommand;
 import dev.pinfold.cli.client.PinPaths;
-import dev.pinfold.cli.client.ServerOptions;
 import dev.pinfold.cli.client.TusClient;
-import dev.pinfold.cli.command.CommonOptions;
+import dev.pinfold.cli.client.WaitTimeout;
 import dev.pinfold.cli.command.ExitCode;
 import dev.pinfold.cli.command.Interruption;
 import dev.pinfold.cli.command.Progress;
@@ -21,7 +21,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -40,7 +39,7 @@ import picocli.CommandLine.Parameters;
       "  pinfold add --car --name backup backup.car",
       "  pinfold add --token-file alice.token report.pdf"
     })
-public final class AddCommand implements Callable<Integer> {
+public final class AddCommand extends ClientCommand {
 
   private static final Duration POLL = Duration.ofMillis(500);
 
@@ -48,9 +47,6 @@ public final class AddCommand implements Callable<Integer> {
 
   /// A smaller form is sent in one request, which needs fewer round trips and syncs.
   private static final long RESUMABLE_BYTES_MIN = 8 << 20;
-
-  @Mixin CommonOptions common = new CommonOptions();
-  @Mixin ServerOptions server = new ServerOptions();
 
   @Parameters(
       paramLabel = "PATH",
@@ -105,7 +101,7 @@ public final class AddCommand implements Callable<Integer> {
   @Nullable String resumeTimeout;
 
   @Override
-  public Integer call() throws IOException, InterruptedException {
+  protected ExitCode run() throws IOException, InterruptedException {
     Duration longest = timeout == null ? Duration.ZERO : DurationText.parse(timeout);
     if (longest == null) {
       throw common.usage("--wait-timeout must be a duration such as 30s or 5m");
@@ -114,6 +110,7 @@ public final class AddCommand implements Callable<Integer> {
     if (resuming == null) {
       throw common.usage("--resume-timeout must be a duration such as 30s or 5m");
     }
+    WaitTimeout timer = server.waitTimeout();
     ApiClient admin = server.admin();
     common.interruption().watch();
     ExitCode code = ExitCode.DONE;
@@ -121,7 +118,9 @@ public final class AddCommand implements Callable<Integer> {
       for (JsonNode root : upload(admin, path, resuming).path("roots")) {
         String cid = root.path("cid").asText();
         String url = root.path("url").textValue();
-        String failure = wait ? await(admin, cid, longest) : null;
+        timer.start(longest.isZero() ? null : longest);
+        String failure = wait ? await(admin, cid, timer) : null;
+        timer.stop();
         JsonNode result =
             JsonNodeFactory.instance
                 .objectNode()
@@ -136,7 +135,7 @@ public final class AddCommand implements Callable<Integer> {
         code = failure == null ? code : ExitCode.FAILED;
       }
     }
-    return code.number();
+    return code;
   }
 
   private JsonNode upload(ApiClient admin, Path path, Duration resuming) throws IOException {
@@ -177,13 +176,12 @@ public final class AddCommand implements Callable<Integer> {
   }
 
   /// Returns null once the CID is pinned, or the reason why it is not.
-  private @Nullable String await(ApiClient admin, String cid, Duration longest)
+  private @Nullable String await(ApiClient admin, String cid, WaitTimeout timer)
       throws InterruptedException {
-    long start = System.nanoTime();
     while (true) {
       JsonNode pin;
       try {
-        pin = Objects.requireNonNull(admin.ask("GET", "/v1/pins/" + cid, null));
+        pin = admin.get("/v1/pins/" + cid);
       } catch (ProblemException e) {
         if (e.problem().kind() != Problem.Kind.NOT_FOUND) {
           common.output().note(PinWaitOptions.statusUnknown(cid));
@@ -201,7 +199,7 @@ public final class AddCommand implements Callable<Integer> {
             .findFirst()
             .orElse("it has failed");
       }
-      if (!longest.isZero() && System.nanoTime() - start > longest.toNanos()) {
+      if (timer.hasExpired()) {
         return "it is still " + status + " after " + timeout;
       }
       if (common.interruption().await(POLL)) {
