@@ -99,18 +99,19 @@ public final class ApiClient {
     return response;
   }
 
-  /// Returns the elements of a list that is paged with `cursor` and `next`. Each page is requested
-  /// when the stream reaches it.
+  /// Returns the elements of a paged list. Each page is requested when the stream reaches it.
   ///
-  /// @param path the path of the first page, with a query
+  /// @param path the path of the first page
+  /// @param cursor the query parameter that takes the `next` field of the previous page
   /// @param field the name of the array in each page
-  public Stream<JsonNode> pages(String path, String field) {
+  public Stream<JsonNode> pages(String path, String cursor, String field) {
+    String next = path + (path.contains("?") ? "&" : "?") + cursor + "=";
     return Stream.iterate(
             get(path),
             page -> !page.isMissingNode(),
             page ->
                 page.hasNonNull("next")
-                    ? get(path + "&cursor=" + encode(page.path("next").asText()))
+                    ? get(next + encode(page.path("next").asText()))
                     : MissingNode.getInstance())
         .flatMap(page -> page.path(field).valueStream());
   }

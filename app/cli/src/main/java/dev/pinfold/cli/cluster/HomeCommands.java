@@ -5,9 +5,9 @@ import dev.pinfold.cli.client.ApiClient;
 import dev.pinfold.cli.command.Column;
 import dev.pinfold.cli.command.CommandGroup;
 import dev.pinfold.cli.command.ExitCode;
+import dev.pinfold.cli.command.JsonTable;
 import dev.pinfold.cli.command.SizeText;
 import dev.pinfold.cli.command.Subcommands;
-import dev.pinfold.cli.command.Table;
 import java.util.List;
 import java.util.Map;
 import picocli.CommandLine;
@@ -135,29 +135,15 @@ final class HomeCommands {
     @Override
     protected ExitCode run() {
       JsonNode homes = ask("GET", "/regions").path("homes");
-      try (Table table =
-          common
-              .output()
-              .table(
-                  Column.whole("NAME"),
-                  Column.whole("REGION"),
-                  Column.whole("STATE"),
-                  Column.number("SHARDS"),
-                  Column.number("DOCUMENTS"),
-                  Column.number("SIZE"),
-                  Column.whole("SLOTS").wide())) {
-        for (JsonNode home : homes) {
-          table.row(
-              home,
-              home.path("name").asText(),
-              home.path("region").asText(),
-              home.path("state").asText(),
-              home.path("shards").asText(),
-              home.path("documents").asText(),
-              SizeText.of(home.path("bytes").asLong()),
-              home.path("slots").asText());
-        }
-      }
+      new JsonTable(common.output())
+          .add(Column.whole("NAME"), "name")
+          .add(Column.whole("REGION"), "region")
+          .add(Column.whole("STATE"), "state")
+          .add(Column.number("SHARDS"), "shards")
+          .add(Column.number("DOCUMENTS"), "documents")
+          .add(Column.number("SIZE"), home -> SizeText.of(home.path("bytes").asLong()))
+          .add(Column.whole("SLOTS").wide(), "slots")
+          .print(homes);
       return ExitCode.DONE;
     }
   }

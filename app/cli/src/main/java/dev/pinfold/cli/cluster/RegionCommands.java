@@ -4,9 +4,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.pinfold.cli.client.ApiClient;
 import dev.pinfold.cli.command.Column;
 import dev.pinfold.cli.command.ExitCode;
+import dev.pinfold.cli.command.JsonTable;
 import dev.pinfold.cli.command.Output;
 import dev.pinfold.cli.command.SizeText;
-import dev.pinfold.cli.command.Table;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -71,27 +71,15 @@ final class RegionCommands {
 
     private static void print(JsonNode status, Output output) {
       JsonNode regions = status.path("regions");
-      try (Table table =
-          output.table(
-              Column.whole("REGION"),
-              Column.number("NODES"),
-              Column.number("SHARE"),
-              Column.number("SHARDS"),
-              Column.number("OF SHARDS"),
-              Column.number("SIZE"),
-              Column.number("OF SIZE"))) {
-        for (JsonNode region : regions) {
-          table.row(
-              region,
-              region.path("name").asText(),
-              region.path("nodes").asText(),
-              percent(region, regions, "share"),
-              region.path("shards").asText(),
-              percent(region, regions, "shards"),
-              SizeText.of(region.path("bytes").asLong()),
-              percent(region, regions, "bytes"));
-        }
-      }
+      new JsonTable(output)
+          .add(Column.whole("REGION"), "name")
+          .add(Column.number("NODES"), "nodes")
+          .add(Column.number("SHARE"), region -> percent(region, regions, "share"))
+          .add(Column.number("SHARDS"), "shards")
+          .add(Column.number("OF SHARDS"), region -> percent(region, regions, "shards"))
+          .add(Column.number("SIZE"), region -> SizeText.of(region.path("bytes").asLong()))
+          .add(Column.number("OF SIZE"), region -> percent(region, regions, "bytes"))
+          .print(regions);
     }
 
     private static String percent(JsonNode region, JsonNode regions, String field) {

@@ -5,6 +5,7 @@ import dev.pinfold.cli.client.ApiClient;
 import dev.pinfold.cli.client.ClientCommand;
 import dev.pinfold.cli.command.Column;
 import dev.pinfold.cli.command.ExitCode;
+import dev.pinfold.cli.command.JsonTable;
 import dev.pinfold.cli.command.Output;
 import dev.pinfold.cli.command.SizeText;
 import dev.pinfold.cli.command.Table;
@@ -57,29 +58,16 @@ final class ShardsCommand extends ClientCommand {
   }
 
   private static void printNodes(JsonNode status, Output output) {
-    try (Table table =
-        output.table(
-            Column.whole("NAME"),
-            Column.whole("ADDRESS"),
-            Column.whole("STATE"),
-            Column.whole("REGION").wide(),
-            Column.whole("ZONE"),
-            Column.number("REPLICAS"),
-            Column.number("SIZE"),
-            Column.number("CAPACITY"))) {
-      for (JsonNode node : status.path("nodes")) {
-        table.row(
-            node,
-            node.path("name").asText(),
-            node.path("address").asText(),
-            node.path("state").asText(),
-            node.path("region").asText(),
-            node.path("zone").asText(),
-            node.path("copies").asText(),
-            size(node.path("bytes")),
-            size(node.path("capacity")));
-      }
-    }
+    new JsonTable(output)
+        .add(Column.whole("NAME"), "name")
+        .add(Column.whole("ADDRESS"), "address")
+        .add(Column.whole("STATE"), "state")
+        .add(Column.whole("REGION").wide(), "region")
+        .add(Column.whole("ZONE"), "zone")
+        .add(Column.number("REPLICAS"), "copies")
+        .add(Column.number("SIZE"), node -> size(node.path("bytes")))
+        .add(Column.number("CAPACITY"), node -> size(node.path("capacity")))
+        .print(status.path("nodes"));
   }
 
   private static void printShards(JsonNode first, ApiClient admin, Output output) {

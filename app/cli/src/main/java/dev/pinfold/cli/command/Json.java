@@ -16,6 +16,7 @@ import java.lang.reflect.RecordComponent;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Writes command results (maps, collections, records, strings and numbers) as JSON, and parses
@@ -61,6 +62,11 @@ public final class Json {
       }
     }
     return body;
+  }
+
+  /// Returns the elements of an array, separated by commas.
+  public static String joined(JsonNode array) {
+    return array.valueStream().map(JsonNode::asText).collect(Collectors.joining(","));
   }
 
   /// Returns the components of a public record as an ordered map, to which more can be added.

@@ -5,8 +5,8 @@ import dev.pinfold.cli.client.ApiClient;
 import dev.pinfold.cli.client.ClientCommand;
 import dev.pinfold.cli.command.Column;
 import dev.pinfold.cli.command.ExitCode;
+import dev.pinfold.cli.command.JsonTable;
 import dev.pinfold.cli.command.Output;
-import dev.pinfold.cli.command.Table;
 import dev.pinfold.cli.command.Watching;
 import java.util.Map;
 import picocli.CommandLine.Command;
@@ -32,28 +32,20 @@ final class ListCommand extends ClientCommand {
       output.note("the server has no feeds; see \"pinfold feed --help\" for an example");
       return;
     }
-    try (Table table =
-        output.table(
-            Column.whole("NAME"),
-            Column.whole("STATE"),
-            Column.number("BEHIND"),
-            Column.whole("CHECKED"),
+    new JsonTable(output)
+        .add(Column.whole("NAME"), "name")
+        .add(Column.whole("STATE"), feed -> FeedCommand.state(feed))
+        .add(Column.number("BEHIND"), feed -> feed.path("lag_ms").asLong() / 1_000 + "s")
+        .add(Column.whole("CHECKED"), feed -> FeedCommand.checked(feed, output))
+        .add(
             Column.whole("ALERTS"),
-            Column.text("TO", 10))) {
-      for (JsonNode feed : feeds) {
-        table.row(
-            feed,
-            feed.path("name").asText(),
-            FeedCommand.state(feed),
-            feed.path("lag_ms").asLong() / 1_000 + "s",
-            FeedCommand.checked(feed, output),
-            feed.path("alerts")
-                .propertyStream()
-                .map(Map.Entry::getKey)
-                .reduce((one, next) -> one + "," + next)
-                .orElse("-"),
-            feed.path("to").asText());
-      }
-    }
+            feed ->
+                feed.path("alerts")
+                    .propertyStream()
+                    .map(Map.Entry::getKey)
+                    .reduce((one, next) -> one + "," + next)
+                    .orElse("-"))
+        .add(Column.text("TO", 10), "to")
+        .print(feeds);
   }
 }

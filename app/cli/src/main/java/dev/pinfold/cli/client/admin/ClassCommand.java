@@ -5,8 +5,9 @@ import dev.pinfold.cli.client.ClientCommand;
 import dev.pinfold.cli.command.Column;
 import dev.pinfold.cli.command.CommandGroup;
 import dev.pinfold.cli.command.ExitCode;
+import dev.pinfold.cli.command.Json;
+import dev.pinfold.cli.command.JsonTable;
 import dev.pinfold.cli.command.Subcommands;
-import dev.pinfold.cli.command.Table;
 import java.util.List;
 import java.util.stream.Collectors;
 import picocli.CommandLine;
@@ -31,10 +32,6 @@ public final class ClassCommand {
         "  pinfold class ls");
   }
 
-  static String joined(JsonNode texts) {
-    return texts.valueStream().map(JsonNode::asText).collect(Collectors.joining(","));
-  }
-
   /// `pinfold class ls`.
   @Command(
       name = "ls",
@@ -45,32 +42,21 @@ public final class ClassCommand {
     @Override
     protected ExitCode run() {
       JsonNode response = server.admin().get("/v1/classes");
-      try (Table table =
-          common
-              .output()
-              .table(
-                  Column.whole("NAME"),
-                  Column.whole("TAGS"),
-                  Column.number("MIN"),
-                  Column.number("MAX"),
-                  Column.whole("ALLOCATE BY"),
-                  Column.number("PEERS"),
-                  Column.number("ELIGIBLE"))) {
-        for (JsonNode each : response.path("classes")) {
-          table.row(
-              each,
-              each.path("name").asText(),
-              each.path("tags")
-                  .propertyStream()
-                  .map(tag -> tag.getKey() + "=" + tag.getValue().asText())
-                  .collect(Collectors.joining(",")),
-              each.path("replication_min").asText(),
-              each.path("replication_max").asText(),
-              joined(each.path("allocate_by")),
-              Integer.toString(each.path("peers").size()),
-              each.path("eligible_peers").asText());
-        }
-      }
+      new JsonTable(common.output())
+          .add(Column.whole("NAME"), "name")
+          .add(
+              Column.whole("TAGS"),
+              each ->
+                  each.path("tags")
+                      .propertyStream()
+                      .map(tag -> tag.getKey() + "=" + tag.getValue().asText())
+                      .collect(Collectors.joining(",")))
+          .add(Column.number("MIN"), "replication_min")
+          .add(Column.number("MAX"), "replication_max")
+          .add(Column.whole("ALLOCATE BY"), each -> Json.joined(each.path("allocate_by")))
+          .add(Column.number("PEERS"), each -> Integer.toString(each.path("peers").size()))
+          .add(Column.number("ELIGIBLE"), "eligible_peers")
+          .print(response.path("classes"));
       return ExitCode.DONE;
     }
   }

@@ -8,6 +8,7 @@ import dev.pinfold.cli.command.Column;
 import dev.pinfold.cli.command.CommandGroup;
 import dev.pinfold.cli.command.ExitCode;
 import dev.pinfold.cli.command.Json;
+import dev.pinfold.cli.command.JsonTable;
 import dev.pinfold.cli.command.Output;
 import dev.pinfold.cli.command.Progress;
 import dev.pinfold.cli.command.Subcommands;
@@ -18,7 +19,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -75,23 +75,16 @@ public final class DenylistCommand {
       if (files.isEmpty()) {
         output.note("the server has no denylist; set denylist.files");
       }
-      try (Table table =
-          output.table(
-              Column.whole("FILE"),
-              Column.text("NAME", 10),
-              Column.number("RULES"),
+      new JsonTable(output)
+          .add(Column.whole("FILE"), "path")
+          .add(Column.text("NAME", 10), "name")
+          .add(Column.number("RULES"), "rules")
+          .add(
               Column.whole("LOADED"),
-              Column.whole("ERROR"))) {
-        for (JsonNode file : files) {
-          table.row(
-              file,
-              file.path("path").asText(),
-              file.path("name").asText(),
-              file.path("rules").asText(),
-              file.hasNonNull("loaded") ? output.time(file.path("loaded").asText()) : "never",
-              file.path("error").asText("-"));
-        }
-      }
+              file ->
+                  file.hasNonNull("loaded") ? output.time(file.path("loaded").asText()) : "never")
+          .add(Column.whole("ERROR"), file -> file.path("error").asText("-"))
+          .print(files);
       boolean invalid = files.valueStream().anyMatch(file -> file.hasNonNull("error"));
       return invalid ? ExitCode.NOT_FOUND : ExitCode.DONE;
     }
@@ -207,10 +200,7 @@ public final class DenylistCommand {
     }
 
     private static String owners(JsonNode pin) {
-      return pin.path("owners")
-          .valueStream()
-          .map(JsonNode::asText)
-          .collect(Collectors.joining(","));
+      return Json.joined(pin.path("owners"));
     }
 
     /// Deletes the denied blocks. Returns the number of daemons that may still have some.

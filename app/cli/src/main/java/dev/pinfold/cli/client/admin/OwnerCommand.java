@@ -93,7 +93,7 @@ public final class OwnerCommand {
         table.remark("storage class: " + owner.path("class").asText());
       }
       if (!owner.path("allowed_classes").isEmpty()) {
-        table.remark("allowed classes: " + ClassCommand.joined(owner.path("allowed_classes")));
+        table.remark("allowed classes: " + Json.joined(owner.path("allowed_classes")));
       }
       for (String field : List.of("tier", "warm_after", "cold_after")) {
         if (owner.hasNonNull(field)) {

@@ -7,10 +7,10 @@ import dev.pinfold.cli.client.PeerNames;
 import dev.pinfold.cli.command.Column;
 import dev.pinfold.cli.command.ExitCode;
 import dev.pinfold.cli.command.Json;
+import dev.pinfold.cli.command.JsonTable;
 import dev.pinfold.cli.command.Output;
 import dev.pinfold.cli.command.Progress;
 import dev.pinfold.cli.command.SizeText;
-import dev.pinfold.cli.command.Table;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -124,21 +124,12 @@ final class PeerRebalanceCommand extends ClientCommand {
     }
     PeerNames names = PeerNames.of(admin);
     boolean exact = plan.path("exact").asBoolean();
-    try (Table table =
-        output.table(
-            Column.whole("PEER"),
-            Column.number("CAPACITY"),
-            Column.number("ALLOCATED"),
-            Column.number("PLANNED"))) {
-      for (JsonNode peer : plan.path("peers")) {
-        table.row(
-            peer,
-            names.shown(peer.path("id").asText()),
-            size(peer, "capacity_bytes"),
-            size(peer, "allocated_bytes"),
-            exact ? size(peer, "planned_bytes") : "?");
-      }
-    }
+    new JsonTable(output)
+        .add(Column.whole("PEER"), peer -> names.shown(peer.path("id").asText()))
+        .add(Column.number("CAPACITY"), peer -> size(peer, "capacity_bytes"))
+        .add(Column.number("ALLOCATED"), peer -> size(peer, "allocated_bytes"))
+        .add(Column.number("PLANNED"), peer -> exact ? size(peer, "planned_bytes") : "?")
+        .print(plan.path("peers"));
     output.note(
         "would move %s%d replicas (%s)%s"
             .formatted(

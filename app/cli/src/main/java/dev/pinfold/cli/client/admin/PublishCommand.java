@@ -6,8 +6,8 @@ import dev.pinfold.cli.client.ClientCommand;
 import dev.pinfold.cli.command.Column;
 import dev.pinfold.cli.command.CommandGroup;
 import dev.pinfold.cli.command.ExitCode;
+import dev.pinfold.cli.command.JsonTable;
 import dev.pinfold.cli.command.Subcommands;
-import dev.pinfold.cli.command.Table;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -92,25 +92,17 @@ public final class PublishCommand {
     @Override
     protected ExitCode run() {
       JsonNode found = server.admin().get(PATH);
-      try (Table table =
-          common
-              .output()
-              .table(
-                  Column.whole("NAME"),
-                  Column.whole("OWNER"),
-                  Column.whole("TAG"),
-                  Column.whole("PATH"))) {
-        for (JsonNode one : found.path("publications")) {
-          table.row(
-              one,
-              one.path("name").asText(),
-              one.path("owner").asText("(all)"),
-              one.path("tag").asText("(any)"),
-              one.path("active").asBoolean(true)
-                  ? one.path("path").asText()
-                  : "(not served: the owner is restricted or removed)");
-        }
-      }
+      new JsonTable(common.output())
+          .add(Column.whole("NAME"), "name")
+          .add(Column.whole("OWNER"), one -> one.path("owner").asText("(all)"))
+          .add(Column.whole("TAG"), one -> one.path("tag").asText("(any)"))
+          .add(
+              Column.whole("PATH"),
+              one ->
+                  one.path("active").asBoolean(true)
+                      ? one.path("path").asText()
+                      : "(not served: the owner is restricted or removed)")
+          .print(found.path("publications"));
       return ExitCode.DONE;
     }
   }

@@ -6,6 +6,7 @@ import dev.pinfold.cli.client.ClientCommand;
 import dev.pinfold.cli.command.Column;
 import dev.pinfold.cli.command.CommandGroup;
 import dev.pinfold.cli.command.ExitCode;
+import dev.pinfold.cli.command.JsonTable;
 import dev.pinfold.cli.command.SizeText;
 import dev.pinfold.cli.command.Subcommands;
 import dev.pinfold.cli.command.Table;
@@ -43,27 +44,14 @@ public final class TierCommand {
     @Override
     protected ExitCode run() {
       JsonNode response = server.admin().get("/v1/tiers");
-      try (Table table =
-          common
-              .output()
-              .table(
-                  Column.whole("TIER"),
-                  Column.number("PEERS"),
-                  Column.number("ELIGIBLE"),
-                  Column.number("STORED"),
-                  Column.number("INCOMING"),
-                  Column.number("FREE"))) {
-        for (JsonNode each : response.path("tiers")) {
-          table.row(
-              each,
-              each.path("name").asText("none"),
-              Integer.toString(each.path("peers").size()),
-              each.path("eligible_peers").asText(),
-              SizeText.of(each.path("pinned_bytes")),
-              SizeText.of(each.path("pending_bytes")),
-              SizeText.of(each.path("free_bytes")));
-        }
-      }
+      new JsonTable(common.output())
+          .add(Column.whole("TIER"), each -> each.path("name").asText("none"))
+          .add(Column.number("PEERS"), each -> Integer.toString(each.path("peers").size()))
+          .add(Column.number("ELIGIBLE"), "eligible_peers")
+          .add(Column.number("STORED"), each -> SizeText.of(each.path("pinned_bytes")))
+          .add(Column.number("INCOMING"), each -> SizeText.of(each.path("pending_bytes")))
+          .add(Column.number("FREE"), each -> SizeText.of(each.path("free_bytes")))
+          .print(response.path("tiers"));
       return ExitCode.DONE;
     }
   }

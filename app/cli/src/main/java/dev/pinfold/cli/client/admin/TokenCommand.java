@@ -7,14 +7,13 @@ import dev.pinfold.cli.command.Column;
 import dev.pinfold.cli.command.CommandGroup;
 import dev.pinfold.cli.command.ExitCode;
 import dev.pinfold.cli.command.Json;
+import dev.pinfold.cli.command.JsonTable;
 import dev.pinfold.cli.command.Output;
 import dev.pinfold.cli.command.PrivateFile;
 import dev.pinfold.cli.command.Subcommands;
-import dev.pinfold.cli.command.Table;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -195,38 +194,24 @@ public final class TokenCommand {
     protected ExitCode run() {
       JsonNode found = server.admin().get(tokens(owner));
       Output output = common.output();
-      try (Table table =
-          output.table(
-              Column.whole("ID"),
-              Column.whole("PERMISSION"),
+      new JsonTable(output)
+          .add(Column.whole("ID"), "id")
+          .add(Column.whole("PERMISSION"), "right")
+          .add(
               Column.whole("CREATED"),
+              token -> output.time(token.path("created").asText(token.path("created_at").asText())))
+          .add(
               Column.whole("EXPIRES"),
-              Column.text("LABEL", LABEL_LEAST),
-              Column.whole("NETWORKS").wide(),
-              Column.whole("CLASSES").wide(),
-              Column.whole("TAGS").wide())) {
-        found.path("tokens").forEach(token -> row(table, token, output));
-      }
+              token ->
+                  token.path("expires_at").isTextual()
+                      ? output.time(token.path("expires_at").asText())
+                      : "never")
+          .add(Column.text("LABEL", LABEL_LEAST), "label")
+          .add(Column.whole("NETWORKS").wide(), token -> Json.joined(token.path("networks")))
+          .add(Column.whole("CLASSES").wide(), token -> Json.joined(token.path("classes")))
+          .add(Column.whole("TAGS").wide(), PeerTagCommand::describe)
+          .print(found.path("tokens"));
       return ExitCode.DONE;
-    }
-
-    private static void row(Table table, JsonNode token, Output output) {
-      table.row(
-          token,
-          token.path("id").asText(),
-          token.path("right").asText(),
-          output.time(token.path("created").asText(token.path("created_at").asText())),
-          token.path("expires_at").isTextual()
-              ? output.time(token.path("expires_at").asText())
-              : "never",
-          token.path("label").asText(),
-          joined(token.path("networks")),
-          joined(token.path("classes")),
-          PeerTagCommand.describe(token));
-    }
-
-    private static String joined(JsonNode list) {
-      return list.valueStream().map(JsonNode::asText).collect(Collectors.joining(","));
     }
   }
 

@@ -7,12 +7,11 @@ import dev.pinfold.cli.command.Column;
 import dev.pinfold.cli.command.CommandGroup;
 import dev.pinfold.cli.command.ExitCode;
 import dev.pinfold.cli.command.Json;
+import dev.pinfold.cli.command.JsonTable;
 import dev.pinfold.cli.command.Output;
 import dev.pinfold.cli.command.Subcommands;
-import dev.pinfold.cli.command.Table;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -136,43 +135,26 @@ public final class WebhookCommand {
     protected ExitCode run() {
       ApiClient admin = server.admin();
       String path = owner == null ? "/v1/webhooks" : path(owner);
-      try (Table table =
-          common
-              .output()
-              .table(
-                  Column.whole("ID"),
-                  Column.whole("OWNER"),
-                  Column.whole("STATE"),
-                  Column.number("PENDING"),
-                  Column.text("URL", 20),
-                  Column.text("PROBLEM", 10),
-                  Column.whole("EVENTS").wide())) {
-        String next = "";
-        while (next != null) {
-          String query = next.isEmpty() ? "" : "?after=" + ApiClient.encode(next);
-          JsonNode page = admin.get(path + query);
-          page.path("webhooks").forEach(webhook -> row(table, webhook));
-          next = page.path("next").textValue();
-        }
-      }
+      new JsonTable(common.output())
+          .add(Column.whole("ID"), "id")
+          .add(Column.whole("OWNER"), "owner")
+          .add(Column.whole("STATE"), Ls::state)
+          .add(Column.number("PENDING"), "pending")
+          .add(Column.text("URL", 20), "url")
+          .add(Column.text("PROBLEM", 10), Ls::problem)
+          .add(Column.whole("EVENTS").wide(), webhook -> Json.joined(webhook.path("events")))
+          .print(admin.pages(path, "after", "webhooks"));
       return ExitCode.DONE;
     }
 
-    private static void row(Table table, JsonNode webhook) {
+    private static String state(JsonNode webhook) {
       boolean enabled = webhook.path("enabled").asBoolean();
-      table.row(
-          webhook,
-          webhook.path("id").asText(),
-          webhook.path("owner").asText(),
-          !enabled ? "disabled" : webhook.hasNonNull("failing_since") ? "failing" : "ok",
-          webhook.path("pending").asText(),
-          webhook.path("url").asText(),
-          webhook.path(enabled ? "last_error" : "disabled_reason").asText("-"),
-          webhook
-              .path("events")
-              .valueStream()
-              .map(JsonNode::asText)
-              .collect(Collectors.joining(",")));
+      return !enabled ? "disabled" : webhook.hasNonNull("failing_since") ? "failing" : "ok";
+    }
+
+    private static String problem(JsonNode webhook) {
+      boolean enabled = webhook.path("enabled").asBoolean();
+      return webhook.path(enabled ? "last_error" : "disabled_reason").asText("-");
     }
   }
 

@@ -7,6 +7,7 @@ import dev.pinfold.cli.command.Column;
 import dev.pinfold.cli.command.CommandGroup;
 import dev.pinfold.cli.command.ExitCode;
 import dev.pinfold.cli.command.Json;
+import dev.pinfold.cli.command.JsonTable;
 import dev.pinfold.cli.command.Output;
 import dev.pinfold.cli.command.OutputFile;
 import dev.pinfold.cli.command.SizeText;
@@ -165,16 +166,11 @@ final class HealthCommands {
         output.line(Json.text(found));
         return ExitCode.DONE;
       }
-      try (Table table =
-          output.table(Column.whole("PEER"), Column.whole("METRIC"), Column.whole("SINCE"))) {
-        for (JsonNode alert : found) {
-          table.row(
-              alert,
-              alert.path("peer").asText(),
-              alert.path("name").asText(),
-              output.time(alert.path("triggered_at").asText()));
-        }
-      }
+      new JsonTable(output)
+          .add(Column.whole("PEER"), "peer")
+          .add(Column.whole("METRIC"), "name")
+          .add(Column.whole("SINCE"), alert -> output.time(alert.path("triggered_at").asText()))
+          .print(found);
       return ExitCode.DONE;
     }
   }

@@ -39,7 +39,7 @@ record OwnerRequests(ApiClient api, String owner) {
     query.put("owner", owner);
     query.put("errors", true);
     query.put("sizes", true);
-    return api.pages("/v1/pins" + PinPaths.query(query), "pins");
+    return api.pages("/v1/pins" + PinPaths.query(query), "cursor", "pins");
   }
 
   /// Returns the requests for exactly this CID.

@@ -3,6 +3,7 @@ package dev.pinfold.cli.client.pins;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.pinfold.cli.command.Column;
 import dev.pinfold.cli.command.Json;
+import dev.pinfold.cli.command.JsonTable;
 import dev.pinfold.cli.command.Output;
 import dev.pinfold.cli.command.SizeText;
 import dev.pinfold.cli.command.Table;
@@ -47,38 +48,28 @@ public final class PinPrinter {
         output.time(pin.path("timestamp").asText()),
         output.time(pin.path("expire_at").asText()),
         pin.path("priority").asText(),
-        tags(pin),
+        Json.joined(pin.path("tags")),
         metadata(pin));
   }
 
   /// Prints an owner's requests as a table.
   void requests(Stream<JsonNode> requests) {
-    try (Table table =
-        output.table(
-            Column.whole("CID"),
-            Column.whole("STATUS"),
-            Column.text("NAME", NAME_LEAST),
-            Column.whole("REQUEST").wide(),
-            Column.number("SIZE").wide(),
+    new JsonTable(output)
+        .add(Column.whole("CID"), "cid")
+        .add(Column.whole("STATUS"), "status")
+        .add(Column.text("NAME", NAME_LEAST), "name")
+        .add(Column.whole("REQUEST").wide(), "id")
+        .add(Column.number("SIZE").wide(), request -> SizeText.of(request.path("size_bytes")))
+        .add(
             Column.whole("CREATED").wide(),
+            request -> output.time(request.path("created").asText()))
+        .add(
             Column.whole("EXPIRES").wide(),
-            Column.whole("PRIORITY").wide(),
-            Column.whole("TAGS").wide(),
-            Column.whole("METADATA").wide())) {
-      requests.forEach(request ->
-          table.row(
-              request,
-              request.path("cid").asText(),
-              request.path("status").asText(),
-              request.path("name").asText(),
-              request.path("id").asText(),
-              SizeText.of(request.path("size_bytes")),
-              output.time(request.path("created").asText()),
-              output.time(request.path("expire_at").asText("")),
-              request.path("priority").asText(),
-              tags(request),
-              metadata(request)));
-    }
+            request -> output.time(request.path("expire_at").asText("")))
+        .add(Column.whole("PRIORITY").wide(), "priority")
+        .add(Column.whole("TAGS").wide(), request -> Json.joined(request.path("tags")))
+        .add(Column.whole("METADATA").wide(), request -> metadata(request))
+        .print(requests);
   }
 
   /// Prints an owner's request with its status.
@@ -130,7 +121,7 @@ public final class PinPrinter {
   }
 
   private static void labels(List<String> words, JsonNode pin) {
-    add(words, "tags ", tags(pin));
+    add(words, "tags ", Json.joined(pin.path("tags")));
     add(words, "priority ", pin.path("priority").asText());
     add(words, "class ", pin.path("class").asText());
     add(words, "tier ", pin.path("tier").asText());
@@ -141,12 +132,6 @@ public final class PinPrinter {
     if (!text.isEmpty()) {
       words.add(what + text);
     }
-  }
-
-  private static String tags(JsonNode pin) {
-    List<String> tags = new ArrayList<>();
-    pin.path("tags").forEach(tag -> tags.add(tag.asText()));
-    return String.join(",", tags);
   }
 
   private static String metadata(JsonNode pin) {

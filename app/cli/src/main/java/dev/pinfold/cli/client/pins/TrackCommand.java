@@ -7,9 +7,9 @@ import dev.pinfold.cli.command.Column;
 import dev.pinfold.cli.command.CommandGroup;
 import dev.pinfold.cli.command.ExitCode;
 import dev.pinfold.cli.command.Json;
+import dev.pinfold.cli.command.JsonTable;
 import dev.pinfold.cli.command.Output;
 import dev.pinfold.cli.command.Subcommands;
-import dev.pinfold.cli.command.Table;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -78,33 +78,15 @@ public final class TrackCommand {
     @Override
     protected ExitCode run() {
       ApiClient admin = server.admin();
-      String path = PATH + (owner == null ? "?" : "?owner=" + ApiClient.encode(owner) + "&");
-      try (Table table =
-          common
-              .output()
-              .table(
-                  Column.whole("ID"),
-                  Column.whole("OWNER"),
-                  Column.whole("STATUS"),
-                  Column.text("PATH", 20),
-                  Column.text("CURRENT", 12),
-                  Column.text("ERROR", 10))) {
-        String next = "";
-        while (next != null) {
-          JsonNode page = admin.get(path + "after=" + ApiClient.encode(next));
-          for (JsonNode name : page.path("tracked_names")) {
-            table.row(
-                name,
-                name.path("id").asText(),
-                name.path("owner").asText(),
-                name.path("status").asText(),
-                name.path("path").asText(),
-                name.at("/current/cid").asText("-"),
-                name.at("/last_error/message").asText("-"));
-          }
-          next = page.path("next").textValue();
-        }
-      }
+      String path = PATH + (owner == null ? "" : "?owner=" + ApiClient.encode(owner));
+      new JsonTable(common.output())
+          .add(Column.whole("ID"), "id")
+          .add(Column.whole("OWNER"), "owner")
+          .add(Column.whole("STATUS"), "status")
+          .add(Column.text("PATH", 20), "path")
+          .add(Column.text("CURRENT", 12), name -> name.at("/current/cid").asText("-"))
+          .add(Column.text("ERROR", 10), name -> name.at("/last_error/message").asText("-"))
+          .print(admin.pages(path, "after", "tracked_names"));
       return ExitCode.DONE;
     }
   }
