@@ -64,6 +64,7 @@ class StalledServerTest {
       start("pin add --wait --replication=-1 " + CID, "--host", cluster, 1);
       start("pin update --wait " + CID + " " + OTHER_CID, "--host", cluster, 1);
       start("pin rm --wait " + REMOVED, "--host", cluster, 1);
+      start("pin add --wait " + OTHER_CID, "--admin", admin, 0);
       start("peer drain " + peer, "--admin", admin, 0);
       start("peer drain --wait " + peer, "--admin", admin, 2);
       start("peer rebalance", "--admin", admin, 0);

@@ -13,7 +13,6 @@ import dev.pinfold.model.RequestId;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -34,7 +33,7 @@ record OwnerRequests(ApiClient api, String owner) {
   }
 
   /// Lists the requests that match the parameters of `GET /v1/pins`, newest first.
-  Stream<JsonNode> list(Map<String, @Nullable Object> filter) {
+  Stream<JsonNode> list(Map<String, ? extends @Nullable Object> filter) {
     Map<String, @Nullable Object> query = new LinkedHashMap<>(filter);
     query.put("owner", owner);
     query.put("errors", true);
@@ -44,7 +43,7 @@ record OwnerRequests(ApiClient api, String owner) {
 
   /// Returns the requests for exactly this CID.
   List<JsonNode> ofCid(String cid) {
-    return list(Json.object("cid", cid)).toList();
+    return list(Map.of("cid", cid)).toList();
   }
 
   /// Returns the request with an ID, or the requests for a CID in either version (v0 or v1).
@@ -80,9 +79,8 @@ record OwnerRequests(ApiClient api, String owner) {
   ///
   /// @param change the options, as in `PATCH /v1/requests/{id}`
   JsonNode add(String cid, Map<String, @Nullable Object> change, ClassOptions storage) {
-    Map<String, @Nullable Object> body = Json.object("owner", owner, "cid", cid, "change", change);
-    storage.addTo(body);
-    body.values().removeIf(Objects::isNull);
+    Map<String, Object> body = Json.object("owner", owner, "cid", cid, "change", change);
+    body.putAll(Json.given("class", storage.storageClass, "tier", storage.tier));
     try {
       return api.send("POST", PATH, body);
     } catch (ProblemException e) {
@@ -110,8 +108,8 @@ record OwnerRequests(ApiClient api, String owner) {
   }
 
   private JsonNode replaceOptions(JsonNode existing, Map<String, @Nullable Object> change) {
-    Map<String, @Nullable Object> body =
-        Json.object("name", "", "priority", "normal", "origins", List.of());
+    Map<String, @Nullable Object> body = new LinkedHashMap<>();
+    body.putAll(Json.object("name", "", "priority", "normal", "origins", List.of()));
     body.put("never_expire", !change.containsKey("expire_in"));
     // The server removes entries before it adds the new ones.
     body.put("remove_tags", existing.path("tags"));
