@@ -9,6 +9,11 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pinfold.http.MemoryTransport;
 import dev.pinfold.http.error.Failure;
+import dev.pinfold.model.Cid;
+import dev.pinfold.model.PinMode;
+import dev.pinfold.model.PinSpec;
+import dev.pinfold.pins.service.Owner;
+import dev.pinfold.pins.service.Wish;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -405,23 +410,21 @@ class ImportExportTest {
 
   @Test
   void import_ofUnkeyedRequests_addsOnlyWhatTheyDoNotKeep() {
-    server.owners.ensure("alice");
+    Owner alice = server.owners.ensure("alice");
     StringBuilder list = new StringBuilder("cid\n");
-    for (String change : List.of("{}", "{\"expire_in\":\"1h\"}")) {
-      String cid = TestServer.cid(change);
-      Answer added =
-          server.post(
-              "/v1/requests",
-              "{\"owner\":\"alice\",\"cid\":\"%s\",\"change\":%s}".formatted(cid, change));
-      assertEquals(2, added.status() / 100, added.body());
+    PinSpec expiring = new PinSpec.Builder().expireAt(server.now().plusSeconds(3_600)).build();
+    PinSpec direct = new PinSpec.Builder().mode(PinMode.DIRECT).build();
+    for (PinSpec spec : List.of(PinSpec.DEFAULT, expiring, direct)) {
+      Cid cid = Cid.parse(TestServer.cid(spec.toString()));
+      server.services.pins().want(alice, Wish.of(cid, spec, false));
       list.append(cid).append('\n');
     }
     for (String dry : List.of("&dry-run=true", "")) {
       Answer answer = server.post(IMPORT + dry, list.toString());
-      checkEnd(answer, 3, 1, 0);
+      checkEnd(answer, 4, 2, 0);
       assertEquals(1, last(answer).path("unchanged").asInt());
     }
-    assertEquals(3, server.get("/v1/pins?owner=alice").json().findValues("cid").size());
+    assertEquals(5, server.get("/v1/pins?owner=alice").json().findValues("cid").size());
   }
 
   @Test
