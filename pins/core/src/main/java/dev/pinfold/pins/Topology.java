@@ -142,7 +142,9 @@ public final class Topology {
   /// factor, the tier is a preference.
   public Pool targets(Requirement requirement) {
     Pool pool = pool(requirement.storageClass());
-    return requirement.isEverywhere() ? pool.narrowed(requirement.tier(), requirement.min()) : pool;
+    return requirement.isEverywhere()
+        ? pool.narrowed(requirement.tier(), requirement.tierPeersMin())
+        : pool;
   }
 
   /// Returns whether a requirement asks for all of its [#targets], and a peer is one of them.

@@ -12,8 +12,14 @@ import org.jspecify.annotations.Nullable;
 /// @param min at least 1
 /// @param max at least 1, or -1 for all eligible peers
 /// @param tier the hottest tier of the pin. It is null if the pin has none, or if a request without
-///     a tier asks for all peers of the class
-public record Requirement(String storageClass, int min, int max, @Nullable Tier tier) {
+///   a tier asks for all peers of the class
+/// @param tierPeersMin the number of peers that the tier needs to satisfy all requests alone
+public record Requirement(
+    String storageClass, int min, int max, @Nullable Tier tier, int tierPeersMin) {
+
+  public Requirement(String storageClass, int min, int max, @Nullable Tier tier) {
+    this(storageClass, min, max, tier, Math.max(min, max));
+  }
 
   public boolean isEverywhere() {
     return max < 0;
@@ -58,6 +64,7 @@ public record Requirement(String storageClass, int min, int max, @Nullable Tier 
         storageClass,
         Math.max(min, other.min),
         isEverywhere() || other.isEverywhere() ? -1 : Math.max(max, other.max),
-        other.tier == null ? null : tier);
+        other.tier == null ? null : tier,
+        Math.max(tierPeersMin, other.tierPeersMin));
   }
 }

@@ -270,7 +270,8 @@ final class HealthTable implements AutoCloseable {
                 peers.get(buffer.getChar()),
                 buffer.getShort(),
                 buffer.getShort(),
-                Tier.of(peers.get(buffer.getChar())).orElse(null)));
+                Tier.of(peers.get(buffer.getChar())).orElse(null),
+                buffer.getShort()));
     return Arrays.asList(all);
   }
 
@@ -285,7 +286,7 @@ final class HealthTable implements AutoCloseable {
   private byte[] encode(Row row) {
     byte[] key = row.cid().bytes();
     Replicas replicas = row.replicas();
-    int numbers = 4 + 4 * replicas.requirements().size() + 2 * replicas.all().size();
+    int numbers = 4 + 5 * replicas.requirements().size() + 2 * replicas.all().size();
     byte[] encoded = new byte[CID_OFFSET + key.length + Long.BYTES + 3 + Character.BYTES * numbers];
     ByteBuffer out =
         ByteBuffer.wrap(encoded)
@@ -311,7 +312,8 @@ final class HealthTable implements AutoCloseable {
       out.putChar((char) (int) peerNumbers.computeIfAbsent(each.storageClass(), this::addPeer))
           .putShort((short) Math.min(each.min(), Short.MAX_VALUE))
           .putShort((short) Math.min(each.max(), Short.MAX_VALUE))
-          .putChar((char) (int) peerNumbers.computeIfAbsent(tier, this::addPeer));
+          .putChar((char) (int) peerNumbers.computeIfAbsent(tier, this::addPeer))
+          .putShort((short) Math.min(each.tierPeersMin(), Short.MAX_VALUE));
     }
     out.put((byte) (replicas.preferring() ? 1 : 0));
     return encoded;

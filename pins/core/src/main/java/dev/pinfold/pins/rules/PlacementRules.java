@@ -9,6 +9,7 @@ import dev.pinfold.model.PlacementNotes;
 import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.model.RequestRef;
 import dev.pinfold.model.Requirement;
+import dev.pinfold.model.Tier;
 import dev.pinfold.pins.Allocator;
 import dev.pinfold.pins.Command;
 import dev.pinfold.pins.Confirmations;
@@ -268,7 +269,7 @@ public final class PlacementRules {
               leaving,
               improving,
               excusedFailures(pin, requirements, requirement),
-              requirement.tier());
+              tier(requirement, confirmations));
       chosen = union(chosen, allocator.allocate(demand, constraints));
     }
     List<String> retained =
@@ -291,6 +292,16 @@ public final class PlacementRules {
                 && (confirmations.topology().isOutside(requirements, peer)
                     || endsWithDrain(pin, peer, confirmations.topology())),
         moving ? leaving : null);
+  }
+
+  /// "All peers" is not limited to a tier that is too small for the factor of another request.
+  private static @Nullable Tier tier(Requirement requirement, @Nullable Confirmations fleet) {
+    Topology topology = fleet == null ? null : fleet.topology();
+    boolean unlimited =
+        topology != null
+            && requirement.isEverywhere()
+            && topology.targets(requirement).equals(topology.pool(requirement.storageClass()));
+    return unlimited ? null : requirement.tier();
   }
 
   /// Returns the peers that need a substitute. While a replica is damaged, they include those that

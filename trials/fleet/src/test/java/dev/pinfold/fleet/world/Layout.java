@@ -24,10 +24,9 @@ record Layout(List<Need> needs, List<Host> hosts, List<Host> copies, String tier
   record Need(String storageClass, int min, int max, boolean everywhere, String tier) {
     List<Host> among(List<Host> hosts) {
       return hosts.stream()
-          .filter(
-              host ->
-                  host.location.isIn(storageClass)
-                      && (tier.isEmpty() || host.location.tier().equals(tier)))
+          .filter(host ->
+              host.location.isIn(storageClass)
+                  && (tier.isEmpty() || host.location.tier().equals(tier)))
           .toList();
     }
 
@@ -40,7 +39,7 @@ record Layout(List<Need> needs, List<Host> hosts, List<Host> copies, String tier
 
     private Need limitedTo(String hottest, List<Host> hosts) {
       Need limited = new Need(storageClass, min, -1, true, hottest);
-      return everywhere && !hottest.isEmpty() && limited.among(hosts).size() >= min
+      return everywhere && !hottest.isEmpty() && limited.among(hosts).size() >= Math.max(min, max)
           ? limited
           : this;
     }
@@ -59,17 +58,16 @@ record Layout(List<Need> needs, List<Host> hosts, List<Host> copies, String tier
     Map<String, Need> needs = new TreeMap<>();
     Set<String> tiers = new HashSet<>();
     Set<String> unlimited = new HashSet<>();
-    requests.forEach(
-        request -> {
-          String name = world.classes.of(request);
-          int max = request.spec().replicationMax();
-          needs.merge(name, new Need(name, request.minimum(), max, max < 0, ""), Need::merge);
-          String tier = world.tiers.idleTier(request);
-          tiers.add(tier);
-          if (tier.isEmpty() && max < 0) {
-            unlimited.add(name);
-          }
-        });
+    requests.forEach(request -> {
+      String name = world.classes.of(request);
+      int max = request.spec().replicationMax();
+      needs.merge(name, new Need(name, request.minimum(), max, max < 0, ""), Need::merge);
+      String tier = world.tiers.idleTier(request);
+      tiers.add(tier);
+      if (tier.isEmpty() && max < 0) {
+        unlimited.add(name);
+      }
+    });
     String hottest =
         Stream.of("hot", "warm", "cold").filter(tiers::contains).findFirst().orElse("");
     List<Host> hosts = List.copyOf(world.hosts.values());
@@ -120,12 +118,11 @@ record Layout(List<Need> needs, List<Host> hosts, List<Host> copies, String tier
                 .filter(
                     to -> to.location.tier().equals(tier) && !own.contains(to) && usable.test(to))
                 .map(to -> to.location.rack())
-                .anyMatch(
-                    other ->
-                        !byRack
-                            || other.equals(rack)
-                            || Collections.frequency(racks, other)
-                                < Collections.frequency(racks, rack))) {
+                .anyMatch(other ->
+                    !byRack
+                        || other.equals(rack)
+                        || Collections.frequency(racks, other)
+                            < Collections.frequency(racks, rack))) {
           return true;
         }
       }
@@ -143,10 +140,9 @@ record Layout(List<Need> needs, List<Host> hosts, List<Host> copies, String tier
       if (racks.size() <= max(need)
           && need.among(hosts).stream()
               .filter(usable)
-              .anyMatch(
-                  host ->
-                      !copies.contains(host)
-                          && Collections.frequency(racks, host.location.rack()) + 1 < most)) {
+              .anyMatch(host ->
+                  !copies.contains(host)
+                      && Collections.frequency(racks, host.location.rack()) + 1 < most)) {
         return true;
       }
     }
