@@ -44,7 +44,7 @@ final class MemberCommands {
     protected ExitCode run() {
       MemberAddress added = MemberAddress.of(member);
       JsonNode status =
-          ask("PUT", "members/", added.name(), Json.object("address", added.address()));
+          ask("PUT", "members/", added.name(), Json.object("address", added.address().toString()));
       String all =
           status
               .path("members")
