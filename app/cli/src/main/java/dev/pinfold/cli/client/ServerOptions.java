@@ -264,6 +264,13 @@ public final class ServerOptions {
       String source = isGiven(other.option()) ? other.option() : other.variable();
       return unused(used, source, used.option());
     }
+    Choice named = fromProfile(used);
+    if (!selected
+        && named.profile() != null
+        && address(named.profile(), used) == null
+        && !fromProfile(other).address().equals(defaultAddress(other))) {
+      return unused(used, "the profile " + named.name(), used.option());
+    }
     if (!selected
         && used.credentialOptions().stream().noneMatch(this::isGiven)
         && !hasCredentialVariable(used)) {
@@ -311,11 +318,19 @@ public final class ServerOptions {
                               + api.option()
                           : "available profiles: " + String.join(", ", all.keySet())));
     }
-    String address = known == null ? null : api == Api.ADMIN ? known.admin() : known.host();
+    String address = known == null ? null : address(known, api);
     return new Choice(
-        address == null ? "http://127.0.0.1:" + api.port() : address,
+        address == null ? defaultAddress(api) : address,
         known,
         known == null ? "" : name == null ? DEFAULT_PROFILE : name);
+  }
+
+  private static @Nullable String address(ClientProfile profile, Api api) {
+    return api == Api.ADMIN ? profile.admin() : profile.host();
+  }
+
+  private static String defaultAddress(Api api) {
+    return "http://127.0.0.1:" + api.port();
   }
 
   /// Selects a file for the chosen server. A profile's file is never used for another server.

@@ -140,6 +140,18 @@ class DecoyServerTest {
     assertTrue(connected > 150, "only " + connected + " runs have reached a server");
   }
 
+  @Test
+  void commands_profileWithOnlyTheOtherApi_areRejected() throws IOException {
+    String profiles = file("{admin: {admin: '%s'}, cluster: {host: '%<s'}}".formatted(named.url()));
+    for (String command :
+        List.of("pin update %s %<s --profile=admin".formatted(CID), "owner ls --profile=cluster")) {
+      CommandRun run = CommandRun.in(Map.of("PINFOLD_PROFILES", profiles), command.split(" "));
+
+      assertEquals(2, run.code(), run::toString);
+      assertTrue(run.err().contains("to which the profile"), run::toString);
+    }
+  }
+
   /// @param setting an option, or an environment variable with its value
   private void run(List<String> words, String setting) {
     decoy.received().clear();
