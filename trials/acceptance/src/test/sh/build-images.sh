@@ -24,7 +24,9 @@ dpkg-query -W -f '${Essential} ${Package}\n' | sed -n 's/^yes //p' |
   grep -Fxf <(dpkg-query -W -f '${db:Status-Status} ${Package}\n' | sed -n 's/^installed //p') | sort -u >packages
 xargs dpkg-query --status <packages >"$root/var/lib/dpkg/status"
 cp /var/lib/dpkg/info/format "$root/var/lib/dpkg/info/"
-xargs dpkg-query --listfiles <packages | grep -E '^/(usr/)?(s?bin|lib|lib64|share/dpkg)/' |
+xargs dpkg-query --listfiles <packages | grep '^/' >files
+# ldconfig can have pointed a package's link to a newer library that belongs to no package.
+grep -F .so files | xargs realpath --canonicalize-missing | cat files - | grep -E '^/(usr/)?(s?bin|lib|lib64|share/dpkg)/' |
   tar -c --no-recursion --ignore-failed-read -T - | tar -x --keep-directory-symlink -C "$root"
 cp /usr/share/base-passwd/passwd.master "$root/etc/passwd"
 cp /usr/share/base-passwd/group.master "$root/etc/group"
