@@ -59,6 +59,7 @@ public final class Reservations {
     private final int owner;
     private final String id;
     private final long createdMillis = clock.millis();
+    private final long storedBytes;
     private volatile long bytes;
     private volatile boolean converted;
     private volatile boolean cancelled;
@@ -66,6 +67,7 @@ public final class Reservations {
     private Hold(int owner, String id, long bytes) {
       this.owner = owner;
       this.id = id;
+      this.storedBytes = bytes;
       this.bytes = bytes;
     }
 
@@ -77,9 +79,10 @@ public final class Reservations {
       return cancelled;
     }
 
-    /// Sets the reserved bytes. To raise them, the caller must have locked the owner.
+    /// Sets the reserved bytes, but not below the stored entry. To raise them, the caller must have
+    /// locked the owner.
     public void resize(long total) {
-      bytes = total;
+      bytes = Math.max(storedBytes, total);
     }
 
     /// Runs an action whose quota checks, on this thread, may use the reservation.
