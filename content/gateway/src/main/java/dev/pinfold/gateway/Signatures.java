@@ -19,6 +19,7 @@ final class Signatures {
       this(type, Pattern.compile(start, Pattern.DOTALL));
     }
 
+    @SuppressWarnings("JdkObsolete") // Only `hitEnd` shows that further bytes could match.
     boolean canStartWith(int first) {
       Matcher matcher = start.matcher(Character.toString(first));
       return matcher.lookingAt() || matcher.hitEnd();

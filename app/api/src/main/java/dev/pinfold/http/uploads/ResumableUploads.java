@@ -333,11 +333,12 @@ public final class ResumableUploads implements AutoCloseable {
   /// Ends an owner's form or resumable upload, and returns false if it is not unfinished.
   boolean cancel(int owner, String id) {
     UploadRecord record = UploadRecord.find(registry, id);
-    boolean resumable = record != null && record.isOpen() && record.grant().owner() == owner;
-    if (resumable) {
-      terminate(record);
+    boolean running = services.reservations().cancel(owner, id);
+    if (record == null || !record.isOpen() || record.grant().owner() != owner) {
+      return running;
     }
-    return services.reservations().cancel(owner, id) || resumable;
+    terminate(record);
+    return true;
   }
 
   /// Ends an upload. The pins of a complete upload stay.

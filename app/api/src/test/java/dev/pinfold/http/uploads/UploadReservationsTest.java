@@ -35,11 +35,13 @@ class UploadReservationsTest extends UploadFixture {
   void patch_concurrentUploadsThatFillTheQuota_allSucceed(boolean pinQuota)
       throws InterruptedException {
     int count = 12;
+    long total = 0;
     for (int round = 1; round <= 3; round++) {
+      total += count;
       if (pinQuota) {
-        services.owners().change("alice", new Quota(round * count, 0), false);
+        services.owners().change("alice", new Quota(total, 0), false);
       } else {
-        services.byteQuotas().set(alice, round * count * 10_100L);
+        services.byteQuotas().set(alice, total * 10_100);
       }
       List<MemoryTransport> patches = new ArrayList<>();
       for (int i = 0; i < count; i++) {
@@ -53,7 +55,7 @@ class UploadReservationsTest extends UploadFixture {
       }
 
       patches.forEach(response -> expect(204, response));
-      assertEquals(round * count, cluster.pinned().size());
+      assertEquals(total, cluster.pinned().size());
     }
   }
 
