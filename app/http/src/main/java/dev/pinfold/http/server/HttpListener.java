@@ -41,9 +41,9 @@ import org.eclipse.jetty.util.thread.QueuedThreadPool;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Serves one API on a socket, with a virtual thread per request.
-/// It supports HTTP/1.0 and HTTP/1.1, with or without TLS. A process may have several listeners.
-/// A listener for [content][#startContent] also supports HTTP/2 over TLS.
+/// Serves one API on a socket, with a virtual thread per request. It supports HTTP/1.0 and
+/// HTTP/1.1, with or without TLS. A process may have several listeners. A listener for
+/// [content][#startContent] also supports HTTP/2 over TLS.
 public final class HttpListener implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(HttpListener.class);
@@ -159,6 +159,7 @@ public final class HttpListener implements AutoCloseable {
   }
 
   /// Starts listening.
+  ///
   /// @param exposure whether an unauthenticated API may listen on the network
   /// @throws ProblemException `open_listener`, `unusable_tls_files` or `cannot_listen`
   public static HttpListener start(ListenerConfig config, Api api, Exposure exposure) {
@@ -166,29 +167,33 @@ public final class HttpListener implements AutoCloseable {
     HttpListener listener = new HttpListener(config, false);
     listener.server.setHandler(
         listener.new Serving((request, response) -> listener.answer(api, request, response)));
-    listener.server.setErrorHandler(
-        (_, response, callback) -> answerMalformed(api, response, callback));
+    listener.server.setErrorHandler((request, response, callback) ->
+        answerMalformed(api, response, TimedConnection.lingering(request, callback)));
     return open(listener);
   }
 
   /// Serves content directly through Jetty, without the routes and buffers of an [Api].
   public interface ContentHandler {
     /// Sends the response with blocking writes.
+    ///
     /// @return false to abort the response
     boolean serve(Request request, Response response);
   }
 
   /// Starts listening for requests for public content.
+  ///
   /// @throws ProblemException `unusable_tls_files` or `cannot_listen`
   public static HttpListener startContent(ListenerConfig config, ContentHandler handler) {
     HttpListener listener = new HttpListener(config, true);
     listener.server.setHandler(listener.new Serving(handler));
-    listener.server.setErrorHandler(
-        (_, response, callback) -> {
-          Content.Sink.write(
-              response, true, HttpStatus.getMessage(response.getStatus()) + "\n", callback);
-          return true;
-        });
+    listener.server.setErrorHandler((request, response, callback) -> {
+      Content.Sink.write(
+          response,
+          true,
+          HttpStatus.getMessage(response.getStatus()) + "\n",
+          TimedConnection.lingering(request, callback));
+      return true;
+    });
     return open(listener);
   }
 
@@ -231,6 +236,7 @@ public final class HttpListener implements AutoCloseable {
 
   /// Stops accepting connections, waits up to `deadline` for requests in flight, and then closes
   /// all connections.
+  ///
   /// @return whether all requests completed
   public boolean stop(Duration deadline) {
     draining.begin();

@@ -2,13 +2,17 @@ package dev.pinfold.http.server;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.eclipse.jetty.http.HttpException;
 import org.eclipse.jetty.io.EndPoint;
+import org.eclipse.jetty.io.EofException;
 import org.eclipse.jetty.server.Connector;
 import org.eclipse.jetty.server.HttpConfiguration;
+import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.internal.HttpConnection;
 import org.eclipse.jetty.util.BufferUtil;
+import org.eclipse.jetty.util.Callback;
 import org.jspecify.annotations.Nullable;
 
 /// A connection that tracks how long it has been waiting for its client to send headers, send a
@@ -28,6 +32,11 @@ final class TimedConnection extends HttpConnection implements OpenConnections.Tr
   /// A bonus that makes idle connections evicted before slow ones.
   private static final long IDLE_FIRST_NANOS = TimeUnit.DAYS.toNanos(365);
 
+  /// The limits on the rest of an unparsable request that is read after the response.
+  private static final Duration LINGER = Duration.ofSeconds(2);
+
+  private static final int LINGER_BYTES = 1 << 20;
+
   private final OpenConnections open;
   private final long openedNanos = System.nanoTime();
 
@@ -41,6 +50,7 @@ final class TimedConnection extends HttpConnection implements OpenConnections.Tr
   /* Without initializers: the constructor of the superclass makes the handler that sets them. */
   private volatile boolean hadHead;
   private volatile boolean handling;
+  private volatile boolean malformed;
 
   TimedConnection(
       HttpConfiguration configuration,
@@ -109,6 +119,49 @@ final class TimedConnection extends HttpConnection implements OpenConnections.Tr
     }
   }
 
+  /// Returns the callback for the last write of an error response. After an unparsable request, it
+  /// first discards the client's input, because closing a socket with unread bytes resets it. A
+  /// client that is still sending would then never see the response.
+  static Callback lingering(Request request, Callback done) {
+    if (!(request.getConnectionMetaData().getConnection() instanceof TimedConnection connection)
+        || !connection.malformed) {
+      return done;
+    }
+    return Callback.from(
+        () -> {
+          connection
+              .getConnector()
+              .getScheduler()
+              .schedule(connection.getEndPoint()::close, LINGER);
+          connection.discardInput(LINGER_BYTES, done);
+        },
+        done::failed);
+  }
+
+  private void discardInput(int bytesMax, Callback done) {
+    ByteBuffer buffer = BufferUtil.allocate(LOOK_BYTES);
+    int left = bytesMax;
+    int filled;
+    try {
+      do {
+        BufferUtil.clear(buffer);
+        filled = getEndPoint().fill(buffer);
+        left -= filled;
+      } while (filled > 0 && left > 0);
+    } catch (IOException e) {
+      done.failed(new EofException(e));
+      return;
+    }
+    int rest = left;
+    if (filled != 0
+        || !getEndPoint()
+            .tryFillInterested(
+                Callback.from(
+                    () -> discardInput(rest, done), e -> done.failed(new EofException(e))))) {
+      done.succeeded();
+    }
+  }
+
   @Override
   public void onOpen() {
     open.add(this);
@@ -147,6 +200,7 @@ final class TimedConnection extends HttpConnection implements OpenConnections.Tr
     public void badMessage(HttpException failure) {
       handling = true;
       hadHead = true;
+      malformed = true;
       super.badMessage(failure);
     }
   }

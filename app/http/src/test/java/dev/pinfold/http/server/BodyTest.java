@@ -222,6 +222,22 @@ class BodyTest {
   }
 
   @Test
+  void longHead_clientIsStillSending_canFinishWithoutAReset() throws Exception {
+    try (Served served = Served.routes(BodyTest::smallLimits, BodyTest::bodies);
+        RawClient client = served.connect()) {
+      client.send("GET / HTTP/1.1\r\nHost: a\r\nX-Long: " + "a".repeat(6000));
+      assertEquals(431, client.answer().status());
+
+      for (int i = 0; i < 10; i++) {
+        Thread.sleep(10);
+        client.send("a".repeat(6000));
+      }
+
+      assertTrue(client.isClosed());
+    }
+  }
+
+  @Test
   void aHeadThatIsTooLongIsRefused() throws Exception {
     try (Served served = Served.routes(BodyTest::smallLimits, BodyTest::bodies)) {
       try (RawClient client = served.connect()) {
@@ -379,17 +395,14 @@ class BodyTest {
   void aLineIsReadBeforeTheNextOneIsSent() throws Exception {
     BlockingQueue<String> read = new LinkedBlockingQueue<>();
     try (Served served =
-            Served.routes(
-                routes ->
-                    routes.post(
-                        "/lines",
-                        new BodyLimit(BodyLimit.Form.LINES, 100, 0),
-                        exchange -> {
-                          exchange
-                              .lines()
-                              .forEachRemaining(line -> read.add(new String(line, UTF_8)));
-                          exchange.empty(204);
-                        }));
+            Served.routes(routes ->
+                routes.post(
+                    "/lines",
+                    new BodyLimit(BodyLimit.Form.LINES, 100, 0),
+                    exchange -> {
+                      exchange.lines().forEachRemaining(line -> read.add(new String(line, UTF_8)));
+                      exchange.empty(204);
+                    }));
         RawClient client = served.connect()) {
       client.send("POST /lines HTTP/1.1\r\nHost: x\r\nTransfer-Encoding: chunked\r\n\r\n");
       for (int i = 0; i < 10; i++) {
