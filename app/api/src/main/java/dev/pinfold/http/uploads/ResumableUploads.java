@@ -2,7 +2,6 @@ package dev.pinfold.http.uploads;
 
 import dev.pinfold.base.MemoryPool;
 import dev.pinfold.http.cluster.UploadHandler;
-import dev.pinfold.http.cluster.UploadHandler.Root;
 import dev.pinfold.http.form.Spool;
 import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.quotas.Reservations;
@@ -388,8 +387,8 @@ public final class ResumableUploads implements AutoCloseable {
             }
           } else if (!record.isOpen()) {
             releaseUnlessOpen(id);
-          } else if (wasPinnedBefore(record, settled)
-              && record.state() instanceof UploadRecord.Pinning pinning) {
+          } else if (record.state() instanceof UploadRecord.Pinning pinning
+              && wasPinnedBefore(record, pinning, settled)) {
             finish(record, new UploadRecord.Complete(pinning.roots()));
             releaseUnlessOpen(id);
           } else if (!removeIfEnded(record) && (members != null || isHere(record))) {
@@ -409,12 +408,11 @@ public final class ResumableUploads implements AutoCloseable {
 
   /// Returns whether a server has stopped between an upload's requests and its result. The
   /// reservation then counts beside the pins.
-  private boolean wasPinnedBefore(UploadRecord record, long millis) {
+  private boolean wasPinnedBefore(UploadRecord record, UploadRecord.Pinning pinning, long millis) {
     LocalUpload upload = local.get(record.id());
-    return record.state() instanceof UploadRecord.Pinning(Instant since, List<Root> roots)
-        && since.toEpochMilli() < millis
+    return pinning.since().toEpochMilli() < millis
         && (upload == null || !upload.isBusy())
-        && UploadCompletion.firstUnrequested(services, record, roots) == null;
+        && UploadCompletion.firstUnrequested(services, record, pinning.roots()) == null;
   }
 
   private LocalUpload inherit(UploadRecord record) {

@@ -143,36 +143,37 @@ public final class PinService {
     }
   }
 
+  /// Runs an action under the owner's byte quota lock, with one pin reserved.
   private <T> T withFreePin(Owner owner, Supplier<T> action) {
-    owner.checkMayWrite();
-    int granted = quotas.reserve(owner.number(), owner.quota().pinsMax(), 1);
-    try {
-      if (granted == 0) {
-        throw pinQuotaExceeded(owner);
-      }
-      return action.get();
-    } finally {
-      quotas.release(owner.number(), owner.quota().pinsMax(), granted);
-    }
+    return byteQuotas.exclusively(
+        owner,
+        () -> {
+          owner.checkMayWrite();
+          int granted = quotas.reserve(owner.number(), owner.quota().pinsMax(), 1);
+          try {
+            if (granted == 0) {
+              throw pinQuotaExceeded(owner);
+            }
+            return action.get();
+          } finally {
+            quotas.release(owner.number(), owner.quota().pinsMax(), granted);
+          }
+        });
   }
 
   /// Reserves one pin for an upload of unknown size. The caller must close the result.
   ///
   /// @throws ProblemException `owner_suspended`, `owner_leaving`, `quota_exceeded`
   public Reservations.Hold reserveForm(Owner owner) {
-    return byteQuotas.exclusively(
+    return withFreePin(
         owner,
-        () ->
-            withFreePin(
-                owner,
-                () -> {
-                  if (!byteQuotas.isAvailable(owner, 1)) {
-                    throw new ProblemException(byteQuotas.reject(owner, 0));
-                  }
-                  String id =
-                      owner.number() + "-" + ids.next(owner.number()).toString().replace("-", "");
-                  return reservations.open(owner.number(), id, 0);
-                }));
+        () -> {
+          if (!byteQuotas.isAvailable(owner, 1)) {
+            throw new ProblemException(byteQuotas.reject(owner, 0));
+          }
+          String id = owner.number() + "-" + ids.next(owner.number()).toString().replace("-", "");
+          return reservations.open(owner.number(), id, 0);
+        });
   }
 
   /// Stores the reservation of a resumable upload: one pin, and its length.
@@ -180,27 +181,23 @@ public final class PinService {
   /// @return false if the owner already has `uploadsMax` unfinished uploads
   /// @throws ProblemException `owner_suspended`, `owner_leaving`, `quota_exceeded`
   public boolean reserveUpload(Owner owner, String id, long bytes, int uploadsMax) {
-    return byteQuotas.exclusively(
+    return withFreePin(
         owner,
-        () ->
-            withFreePin(
-                owner,
-                () -> {
-                  long balance = byteQuotas.balance(owner);
-                  if (reservations.add(
-                      owner.number(),
-                      id,
-                      bytes,
-                      others ->
-                          others.size() < uploadsMax
-                              && bytes <= balance - Reservations.sum(others))) {
-                    return true;
-                  }
-                  if (reservations.of(owner.number()).size() >= uploadsMax) {
-                    return false;
-                  }
-                  throw new ProblemException(byteQuotas.reject(owner, bytes));
-                }));
+        () -> {
+          long balance = byteQuotas.balance(owner);
+          if (reservations.add(
+              owner.number(),
+              id,
+              bytes,
+              others ->
+                  others.size() < uploadsMax && bytes <= balance - Reservations.sum(others))) {
+            return true;
+          }
+          if (reservations.of(owner.number()).size() >= uploadsMax) {
+            return false;
+          }
+          throw new ProblemException(byteQuotas.reject(owner, bytes));
+        });
   }
 
   /// Checks that an owner's requests may name a storage class. An empty name is always allowed.

@@ -6,9 +6,9 @@ import dev.pinfold.cli.client.ClientCommand;
 import dev.pinfold.cli.command.Column;
 import dev.pinfold.cli.command.CommandGroup;
 import dev.pinfold.cli.command.ExitCode;
+import dev.pinfold.cli.command.JsonTable;
 import dev.pinfold.cli.command.SizeText;
 import dev.pinfold.cli.command.Subcommands;
-import dev.pinfold.cli.command.Table;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -53,23 +53,12 @@ public final class UploadCommand {
     protected ExitCode run() {
       JsonNode found =
           server.admin().get(PATH + (owner == null ? "" : "?owner=" + ApiClient.encode(owner)));
-      try (Table table =
-          common
-              .output()
-              .table(
-                  Column.whole("ID"),
-                  Column.whole("RESERVED"),
-                  Column.whole("STARTED"),
-                  Column.whole("NAME"))) {
-        for (JsonNode upload : found.path("uploads")) {
-          table.row(
-              upload,
-              upload.path("id").asText(),
-              SizeText.of(upload.path("reserved_bytes")),
-              upload.path("created_at").asText(),
-              upload.path("name").asText());
-        }
-      }
+      new JsonTable(common.output())
+          .add(Column.whole("ID"), "id")
+          .add(Column.whole("RESERVED"), upload -> SizeText.of(upload.path("reserved_bytes")))
+          .add(Column.whole("STARTED"), "created_at")
+          .add(Column.whole("NAME"), "name")
+          .print(found.path("uploads"));
       return ExitCode.DONE;
     }
   }
