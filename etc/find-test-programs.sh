@@ -12,7 +12,8 @@ provide_ipfs_cluster() {
   if command -v ipfs-cluster-service >/dev/null && command -v ipfs-cluster-ctl >/dev/null; then return 0; fi
   if [ ! -x "$bin/ipfs-cluster-service" ] || [ ! -x "$bin/ipfs-cluster-ctl" ]; then
     [ "${PINFOLD_INSTALL:-}" != no ] && command -v go >/dev/null || return 1
-    quietly env GOBIN="$bin" go install \
+    # Without the tag, a dependency does not compile with Go 1.27.
+    quietly env GOBIN="$bin" go install -tags untested_go_version \
       github.com/ipfs-cluster/ipfs-cluster/cmd/ipfs-cluster-{service,ctl}@v$IPFS_CLUSTER_VERSION || return 1
   fi
   PATH=$bin:$PATH
