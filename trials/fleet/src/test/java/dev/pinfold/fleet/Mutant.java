@@ -96,7 +96,7 @@ enum Mutant {
   /// An upload's size does not count until a peer has reported it.
   UNCHECKED_UPLOAD(Patch.skip("pins.service.ByteQuotas", "storeSizes")),
   /// An owner can request a root that it only retains, whatever its quota.
-  PERMANENT_OVERLAP(Patch.assuming("pins.quotas.ByteLimits", "balance", "max", 0L)),
+  PERMANENT_OVERLAP(Patch.assuming("pins.quotas.ByteLimits", "balance", "bytes", 0L)),
   /// A direct request is billed for another owner's recursive pin.
   DIRECT_PAYS_FOR_DAG(Patch.returning("pins.rules.DirectRules", "hasDirect", false)),
   /// A root block is unprotected while its pin becomes direct.

@@ -109,11 +109,10 @@ final class AgentProcess extends SimulatedProcess implements AgentIo.Caller {
 
   void shutDown() {
     resume();
-    call(
-        () -> {
-          agent.close();
-          return true;
-        });
+    call(() -> {
+      agent.close();
+      return true;
+    });
   }
 
   @Override
@@ -154,16 +153,15 @@ final class AgentProcess extends SimulatedProcess implements AgentIo.Caller {
           }
           MemoryTransport response = server.handle(request, body.getBytes(UTF_8));
           String answer = response.body();
-          world.scheduler.trace(
-              () ->
-                  String.join(
-                      " ",
-                      name(),
-                      request.method(),
-                      target,
-                      body,
-                      "-> " + response.status(),
-                      target.endsWith("/digests") ? "" : answer));
+          world.scheduler.trace(() ->
+              String.join(
+                  " ",
+                  name(),
+                  request.method(),
+                  target,
+                  body,
+                  "-> " + response.status(),
+                  target.endsWith("/digests") ? "" : answer));
           if (!host.partitioned && !host.dropsResponses) {
             observe(target, response.status(), answer);
             world.scheduler.delay();
@@ -208,10 +206,9 @@ final class AgentProcess extends SimulatedProcess implements AgentIo.Caller {
       sent.lines()
           .map(AgentProcess::parse)
           .filter(report -> report.path("state").asText().equals("pinned"))
-          .forEach(
-              report ->
-                  world.contentBackups.strangers.reportedPinned(
-                      Cid.parse(report.path("cid").asText())));
+          .forEach(report ->
+              world.contentBackups.strangers.reportedPinned(
+                  Cid.parse(report.path("cid").asText())));
       return sent;
     }
     if (!target.endsWith("/" + name())) {
@@ -255,6 +252,13 @@ final class AgentProcess extends SimulatedProcess implements AgentIo.Caller {
         collection = ordered;
         collectionOrdered = world.scheduler.now();
       }
+    } else if (status == 200 && target.endsWith("/drift")) {
+      // An adopted replica is also pinned before its size is reported.
+      answer
+          .lines()
+          .map(AgentProcess::parse)
+          .filter(item -> item.has("measure"))
+          .forEach(item -> unmeasured.add(Contents.of(Cid.parse(item.path("cid").asText()))));
     } else if (status == 200 && (target.contains("/work?") || target.endsWith("/acks"))) {
       for (JsonNode item : answer.lines().map(AgentProcess::parse).toList()) {
         Block root = Contents.of(Cid.parse(item.path("cid").asText()));
