@@ -18,6 +18,7 @@ import dev.pinfold.pins.allocation.JoinGracePeriod;
 import dev.pinfold.pins.background.StoreFailures;
 import dev.pinfold.pins.hosts.AgentSessions;
 import dev.pinfold.pins.hosts.Enrollments;
+import dev.pinfold.pins.hosts.FleetSilence;
 import dev.pinfold.pins.hosts.HostReport;
 import dev.pinfold.pins.hosts.HostState;
 import dev.pinfold.pins.hosts.HostStates;
@@ -94,6 +95,8 @@ public final class Peers {
   /// Since when peers could be heard without a gap.
   private volatile Instant started;
 
+  private final FleetSilence fleetSilence;
+
   /// When the clock was last set back. Earlier heartbeats only appear to be recent.
   private volatile Instant setBack = Instant.MIN;
 
@@ -139,6 +142,7 @@ public final class Peers {
     PeerRecord.TABLE
         .list(registry, "", PEERS_MAX)
         .forEach((id, record) -> load(record.peer(id), record));
+    this.fleetSilence = new FleetSilence(registry, lastSeen(), silence());
     expect();
   }
 
@@ -217,6 +221,9 @@ public final class Peers {
       }
       changes++;
     }
+    if (!peers.isEmpty() && peers.values().stream().noneMatch(this::isAlive)) {
+      fleetSilence.record(lastSeen());
+    }
   }
 
   /// Restarts the time in which the peers from before a restart count as alive. A server calls this
@@ -230,22 +237,21 @@ public final class Peers {
   static void withdrawConfirmations(Registry registry, Instant restored) {
     PeerRecord.TABLE
         .list(registry, "", PEERS_MAX)
-        .forEach(
-            (id, record) -> {
-              Peer peer = record.peer(id);
-              HostState host = record.hostState();
-              if (host.generation() != HostState.NO_GENERATION) {
-                PeerRecord.TABLE.put(
-                    registry,
-                    id,
-                    PeerRecord.of(
-                        peer,
-                        host.unconfirmed(restored),
-                        record.downSince(),
-                        record.reportedDisk(),
-                        record.pool()));
-              }
-            });
+        .forEach((id, record) -> {
+          Peer peer = record.peer(id);
+          HostState host = record.hostState();
+          if (host.generation() != HostState.NO_GENERATION) {
+            PeerRecord.TABLE.put(
+                registry,
+                id,
+                PeerRecord.of(
+                    peer,
+                    host.unconfirmed(restored),
+                    record.downSince(),
+                    record.reportedDisk(),
+                    record.pool()));
+          }
+        });
   }
 
   /// Corrects what was noted by a clock that was ahead.
@@ -347,7 +353,7 @@ public final class Peers {
   /// @param session identifies the start of the agent
   /// @return whether the peer is new
   /// @throws ProblemException `too_many_peers`, `invalid_peer`, and `peer_removed` if the peer was
-  ///     removed and its agent has not been started again since; `peer_duplicate`
+  ///   removed and its agent has not been started again since; `peer_duplicate`
   public boolean heartbeat(Peer told, String session) {
     return heartbeat(told, HostReport.ofSession(session));
   }
@@ -674,14 +680,13 @@ public final class Peers {
   FleetState fleetState() {
     return new FleetState(
         peers.values().stream()
-            .map(
-                peer ->
-                    new FleetState.Member(
-                        peer.id(),
-                        peer.tags(),
-                        space(peer.id()).room(),
-                        modes.of(peer.id()),
-                        hosts.of(peer)))
+            .map(peer ->
+                new FleetState.Member(
+                    peer.id(),
+                    peer.tags(),
+                    space(peer.id()).room(),
+                    modes.of(peer.id()),
+                    hosts.of(peer)))
             .toList(),
         candidates(),
         settings.reallocateAfter().isZero() ? 100 : repairLimits.suspendPercent(),
@@ -704,7 +709,9 @@ public final class Peers {
   }
 
   private boolean isAlive(Peer peer, Instant now) {
-    return !heard(peer).plus(silence()).isBefore(horizon.limit(now));
+    // Such a peer still has a new period before it is lost.
+    Instant heard = fleetSilence.followed(peer.seen()) ? peer.seen() : heard(peer);
+    return !heard.plus(silence()).isBefore(horizon.limit(now));
   }
 
   /// Returns when the outage of a peer's daemon began, or null if its agent last reported it as up.
