@@ -98,12 +98,12 @@ record Target(Cid root, String name, String path, List<FileName> names) {
     return escaped.toString();
   }
 
-  /// Returns the first value of a query parameter, or null.
+  /// Returns the first value of a query parameter, or null. As in a form, `+` is a space.
   static @Nullable String parameter(String query, String name) {
     for (String pair : query.split("&", -1)) {
       int equals = pair.indexOf('=');
       if (decode(equals < 0 ? pair : pair.substring(0, equals)).equals(name)) {
-        return equals < 0 ? "" : decode(pair.substring(equals + 1));
+        return equals < 0 ? "" : decode(pair.substring(equals + 1).replace('+', ' '));
       }
     }
     return null;
