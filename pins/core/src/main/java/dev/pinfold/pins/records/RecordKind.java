@@ -119,6 +119,7 @@ public enum RecordKind {
   FEED_POSITIONS(
       "feed-positions",
       Transfer.omitted("They are positions in the change feed of this particular store.")),
+  RECORD_INDEX("record-index", Transfer.omitted("One scan of the indexed records rebuilds it.")),
   TIER_DUE("tier-due", Transfer.omitted("One scan of the pins rebuilds the index.")),
   TIER_PROGRESS(
       "tier-progress", Transfer.omitted("It describes the index of this particular store.")),

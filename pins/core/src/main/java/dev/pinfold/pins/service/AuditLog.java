@@ -2,6 +2,7 @@ package dev.pinfold.pins.service;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import dev.pinfold.pins.Registry;
+import dev.pinfold.pins.records.RecordIndex;
 import dev.pinfold.pins.records.RecordKind;
 import dev.pinfold.pins.records.RecordTable;
 import java.security.SecureRandom;
@@ -32,6 +33,8 @@ public final class AuditLog {
   private record Entry(String id, @JsonUnwrapped AuditEvent event) {}
 
   private static final RecordTable<Entry> ENTRIES = RecordTable.of(RecordKind.AUDIT, Entry.class);
+  private static final RecordIndex<Entry> BY_SUBJECT = new RecordIndex<>(ENTRIES, AuditLog::terms);
+  static final RecordIndex<?> INDEX = BY_SUBJECT;
 
   private final Registry registry;
   private final Duration kept;
@@ -65,8 +68,15 @@ public final class AuditLog {
     Instant now = clock.instant().truncatedTo(ChronoUnit.MICROS);
     // Several may be of one microsecond.
     String id = id(now) + String.format("%08x", random.nextInt());
-    ENTRIES.put(
-        registry, id, new Entry(id, new AuditEvent(now, kind, caller, requestId, owner, details)));
+    Entry entry = new Entry(id, new AuditEvent(now, kind, caller, requestId, owner, details));
+    BY_SUBJECT.add(registry, id, entry);
+    ENTRIES.put(registry, id, entry);
+  }
+
+  private static List<String> terms(Entry entry) {
+    String kind = "kind/" + entry.event().kind();
+    String owner = entry.event().owner();
+    return owner == null ? List.of(kind) : List.of(kind, "owner/" + owner);
   }
 
   /// The least id of a time: 16 digits that get less as time goes by.
@@ -93,6 +103,12 @@ public final class AuditLog {
 
     public Query {
       kinds = List.copyOf(kinds);
+    }
+
+    private List<String> terms() {
+      return owner != null && Owners.NAME.matcher(owner).matches()
+          ? List.of("owner/" + owner)
+          : kinds.stream().map(kind -> "kind/" + kind).toList();
     }
 
     private boolean matches(AuditEvent event) {
@@ -122,7 +138,7 @@ public final class AuditLog {
     String last = behind;
     SortedMap<String, Entry> records;
     do {
-      records = ENTRIES.list(registry, last, PAGE);
+      records = BY_SUBJECT.candidates(registry, query.terms(), last, max + 1);
       for (Entry entry : records.values()) {
         AuditEvent event = entry.event();
         if (!event.at().isAfter(end)) {
@@ -136,7 +152,7 @@ public final class AuditLog {
         }
         last = entry.id();
       }
-    } while (records.size() == PAGE);
+    } while (!records.isEmpty());
     return new Page(events, null);
   }
 
@@ -154,8 +170,8 @@ public final class AuditLog {
     if (now == null || (!now.isBefore(forgotten) && now.isBefore(forgotten.plus(FORGET_EVERY)))) {
       return false;
     }
-    SortedMap<String, byte[]> old = RecordKind.AUDIT.list(registry, lastKept(now), PAGE);
-    old.keySet().forEach(id -> RecordKind.AUDIT.remove(registry, id));
+    SortedMap<String, Entry> old = ENTRIES.list(registry, lastKept(now), PAGE);
+    old.forEach((id, entry) -> BY_SUBJECT.remove(registry, id, entry));
     if (old.size() < PAGE) {
       forgotten = now;
     }

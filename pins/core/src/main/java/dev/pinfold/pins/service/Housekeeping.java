@@ -7,6 +7,7 @@ import dev.pinfold.base.access.Actor;
 import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.Registry;
+import dev.pinfold.pins.background.IndexBackfill;
 import dev.pinfold.pins.classes.ClassChanges;
 import dev.pinfold.pins.classes.PolicyWatch;
 import dev.pinfold.pins.clock.ConfirmedClock;
@@ -73,6 +74,8 @@ public final class Housekeeping implements AutoCloseable {
                 task(
                     "session-expiry",
                     () -> confirmed.isConfirmed() && services.sessions().forget()),
+                task("audit-index", new IndexBackfill(AuditLog.INDEX, store, registry)::step),
+                task("token-index", new IndexBackfill(Tokens.INDEX, store, registry)::step),
                 task("restore-mark", work.restoreMark()::step),
                 task("size-disputes", work.sizeDisputes()::step),
                 task("disk-space", work.space()::step),

@@ -9,6 +9,7 @@ import dev.pinfold.base.access.TokenLimits;
 import dev.pinfold.pins.ReadCache;
 import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.hosts.Enrollments;
+import dev.pinfold.pins.records.RecordIndex;
 import dev.pinfold.pins.records.RecordKind;
 import dev.pinfold.pins.records.RecordTable;
 import java.security.SecureRandom;
@@ -20,6 +21,8 @@ import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.SortedMap;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -73,6 +76,9 @@ public final class Tokens {
   private record Declared(Instant expires) {}
 
   private static final RecordTable<Stored> TOKENS = RecordTable.of(RecordKind.TOKENS, Stored.class);
+  private static final RecordIndex<Stored> BY_OWNER =
+      new RecordIndex<>(TOKENS, stored -> List.of(term(stored.owner())));
+  static final RecordIndex<?> INDEX = BY_OWNER;
   private static final RecordTable<Declared> DECLARED =
       RecordTable.of(RecordKind.SERVER, Declared.class);
 
@@ -144,7 +150,7 @@ public final class Tokens {
     String text = newSecret(random);
     Instant now = clock.instant();
     Token token = new Token(hash(text), null, name, right, now, expiry(right, now, expires));
-    TOKENS.put(registry, token.hash(), Stored.of(token, tags));
+    TOKENS.put(registry, token.hash(), indexed(token, tags));
     return new Issued(text, token);
   }
 
@@ -190,13 +196,12 @@ public final class Tokens {
   }
 
   /// Stores the first token and the tags of a new peer. The peer chooses the secret, so that it can
-  /// repeat the
-  /// call if the response is lost.
+  /// repeat the call if the response is lost.
   ///
   /// @param text a secret from [#newSecret]
   /// @return the token, or null if an earlier call has stored it
   /// @throws ProblemException `peer_enrolled` if the peer is registered or has another token;
-  ///     `invalid_peer`, `invalid_token`, `too_many_peers`
+  ///   `invalid_peer`, `invalid_token`, `too_many_peers`
   public @Nullable Token enroll(String peer, String text, Map<String, String> tags) {
     Peers.requireId(peer);
     String hash = hash(text);
@@ -213,7 +218,7 @@ public final class Tokens {
     }
     enrollments.claim(peer, hash, tags);
     Token token = new Token(hash, null, peer, Token.PEER, clock.instant(), null);
-    TOKENS.putIfAbsent(registry, hash, Stored.of(token, Map.of()));
+    TOKENS.putIfAbsent(registry, hash, indexed(token, Map.of()));
     // A revocation removes the claim first, so a concurrent call cannot restore a revoked token.
     if (!enrollments.has(peer, hash)) {
       remove(token);
@@ -242,8 +247,19 @@ public final class Tokens {
       @Nullable String right,
       @Nullable Instant expires) {
     Token token = new Token(hash(text), owner, label, right, clock.instant(), expires);
-    TOKENS.put(registry, token.hash(), Stored.of(token, Map.of()));
+    TOKENS.put(registry, token.hash(), indexed(token, Map.of()));
     return token;
+  }
+
+  /// Adds a token to the index, and returns the record to store.
+  private Stored indexed(Token token, Map<String, String> tags) {
+    Stored stored = Stored.of(token, tags);
+    BY_OWNER.add(registry, token.hash(), stored);
+    return stored;
+  }
+
+  private static String term(@Nullable String owner) {
+    return owner == null ? "server" : "owner/" + owner;
   }
 
   // ---- looking
@@ -306,12 +322,30 @@ public final class Tokens {
 
   /// Tokens of an owner.
   public List<Token> of(String owner) {
-    return all(token -> owner.equals(token.owner()));
+    return ownedBy(owner);
   }
 
   /// Tokens of the server's own API.
   public List<Token> ofServer() {
-    return all(token -> token.owner() == null);
+    return ownedBy(null);
+  }
+
+  private List<Token> ownedBy(@Nullable String owner) {
+    List<Token> found = new ArrayList<>();
+    String after = "";
+    while (true) {
+      SortedMap<String, Stored> page =
+          BY_OWNER.candidates(registry, List.of(term(owner)), after, Registry.PAGE);
+      if (page.isEmpty()) {
+        return found;
+      }
+      page.forEach((hash, stored) -> {
+        if (Objects.equals(owner, stored.owner())) {
+          found.add(stored.token(hash));
+        }
+      });
+      after = page.lastKey();
+    }
   }
 
   /// Returns the matching tokens, including expired ones.
@@ -383,7 +417,8 @@ public final class Tokens {
 
   /// Takes back all tokens of an owner.
   void removeAll(String owner) {
-    of(owner).forEach(this::remove);
+    // A revocation relies on no derived record.
+    all(token -> owner.equals(token.owner())).forEach(this::remove);
     RecordKind.TOKEN_CREATORS.remove(registry, owner);
   }
 
@@ -392,7 +427,7 @@ public final class Tokens {
     if (peer != null) {
       enrollments.remove(peer, token.hash());
     }
-    TOKENS.remove(registry, token.hash());
+    BY_OWNER.remove(registry, token.hash(), Stored.of(token, Map.of()));
     cache.changed(List.of(subject(token.hash())));
   }
 

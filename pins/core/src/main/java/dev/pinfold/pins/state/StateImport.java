@@ -14,6 +14,7 @@ import dev.pinfold.pins.BulkLoad;
 import dev.pinfold.pins.PastOperation;
 import dev.pinfold.pins.PinImage;
 import dev.pinfold.pins.move.Backend;
+import dev.pinfold.pins.records.RecordIndex;
 import dev.pinfold.pins.records.RecordKind;
 import dev.pinfold.pins.records.RecordTable;
 import dev.pinfold.pins.service.RestoreMark;
@@ -78,7 +79,7 @@ public final class StateImport {
   ///
   /// @param progress receives the number of lines processed so far
   /// @throws ProblemException `target_not_empty`, `state_unreadable`, `state_newer`,
-  ///     `state_cut_off`
+  ///   `state_cut_off`
   /// @throws IOException if reading fails
   public static Restored run(InputStream in, Backend into, LongConsumer progress)
       throws IOException {
@@ -223,6 +224,7 @@ public final class StateImport {
               .with("pins", there));
     }
     MARKS.put(into.registry(), MARK, ours);
+    RecordIndex.invalidateAll(into.registry());
   }
 
   private void take(StateLine line) throws JsonProcessingException {

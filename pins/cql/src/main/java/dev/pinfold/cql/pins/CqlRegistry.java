@@ -38,8 +38,8 @@ import org.jspecify.annotations.Nullable;
 /// conditional on the marks, which also let a writer determine after a timeout whether its change
 /// was applied.
 ///
-/// Lists are sorted by the code points of the ids. Background tasks poll many lists, so pages
-/// are cached. One read of the [RegistryLog] shows whether a cached list is still exact.
+/// Lists are sorted by the code points of the ids. Background tasks poll many lists, so pages are
+/// cached. One read of the [RegistryLog] shows whether a cached list is still exact.
 final class CqlRegistry implements Registry {
 
   /// Kinds with one record per owner or per pin.
@@ -54,6 +54,7 @@ final class CqlRegistry implements Registry {
           RecordKind.CONTENT_MANIFESTS.storedName(),
           RecordKind.EGRESS.storedName(),
           RecordKind.PIN_ACCESS.storedName(),
+          RecordKind.RECORD_INDEX.storedName(),
           RecordKind.TIER_DUE.storedName(),
           RecordKind.UPLOADS.storedName(),
           RecordKind.TRACKED_NAMES.storedName(),
