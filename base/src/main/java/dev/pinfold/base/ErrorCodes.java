@@ -122,6 +122,7 @@ public final class ErrorCodes {
   public static final String FORMAT_NEWER = "format_newer";
 
   public static final String FORWARDED_ANONYMOUS = "forwarded_anonymous";
+
   /// Garbage collection is paused, or the peer's agent is too old to check its pins first.
   public static final String GC_REFUSED = "gc_refused";
 
@@ -420,6 +421,7 @@ public final class ErrorCodes {
   public static final String SCHEMA_REPLICATION_MISSING = "schema_replication_missing";
   public static final String SCHEMA_STRATEGY_UNSUITABLE = "schema_strategy_unsuitable";
   public static final String SEARCH_UNAVAILABLE = "search_unavailable";
+  public static final String SELECTION_CHANGED = "selection_changed";
   public static final String SERVER_ANSWER_INVALID = "server_answer_invalid";
   public static final String SERVER_CALL_CANCELLED = "server_call_cancelled";
   public static final String SERVER_FAILED = "server_failed";

@@ -244,6 +244,8 @@ paths:
       tags: [owners]
       summary: Change an owner's quotas or suspend it
       description: Omitted fields are not changed.
+      parameters:
+        - $ref: "#/components/parameters/ifMatch"
       requestBody:
         required: true
         content:
@@ -289,6 +291,10 @@ paths:
           in: query
           description: Also remove the owner's pins. Without this, an owner that has pins cannot be removed.
           schema: {type: boolean, default: false}
+        - name: total
+          in: query
+          description: The number of pins that the caller has confirmed. If the owner has more, the response is 409 with `selection_changed`.
+          schema: {type: integer}
       responses:
         "202":
           $ref: "#/components/responses/Leaving"
@@ -384,6 +390,8 @@ paths:
       description: |-
         Omitted fields keep their values. The host, its aliases and the limits require an operator's token with the
         permission `administer`. Removing the host also removes the aliases and the site.
+      parameters:
+        - $ref: "#/components/parameters/ifMatch"
       requestBody:
         required: true
         content:
@@ -617,6 +625,8 @@ paths:
       description: |-
         Omitted fields keep their values. `pin` replaces all pin options, and applies to later versions.
         A lower `keep` unpins the oldest versions.
+      parameters:
+        - $ref: "#/components/parameters/ifMatch"
       requestBody:
         required: true
         content:
@@ -773,6 +783,8 @@ paths:
       summary: Change, enable or disable a webhook
       description: |-
         A disabled webhook keeps its pending messages and queues no new ones.
+      parameters:
+        - $ref: "#/components/parameters/ifMatch"
       requestBody:
         required: true
         content:
@@ -852,7 +864,7 @@ paths:
         - name: state
           in: query
           description: Only messages in this state.
-          schema: {enum: [pending, delivered, failed]}
+          schema: {enum: [pending, delivered, failed, failing], description: "`failing` selects the messages whose last attempt has failed."}
         - name: max
           in: query
           description: The maximum number of messages.
@@ -896,7 +908,7 @@ paths:
               additionalProperties: false
               properties:
                 id: {type: string}
-                state: {enum: [pending, delivered, failed]}
+                state: {enum: [pending, delivered, failed, failing]}
                 since: {type: string, format: date-time}
       responses:
         "200":
@@ -2459,7 +2471,7 @@ paths:
       parameters:
         - name: errors
           in: query
-          description: Add a failing peer's `error` to each request that is not pinned, and `retrying` where it applies.
+          description: Add a failing peer's `error` to each request that is not pinned, `retrying` where it applies, and `state`.
           schema: {type: boolean, default: false}
         - name: sizes
           in: query
@@ -2476,6 +2488,7 @@ paths:
           description: An owner's name, or `*` for all owners that the caller may access. Required unless `health` is given.
           schema: {type: string}
         - $ref: "#/components/parameters/filterStatus"
+        - $ref: "#/components/parameters/filterState"
         - $ref: "#/components/parameters/filterCid"
         - $ref: "#/components/parameters/filterName"
         - $ref: "#/components/parameters/filterMatch"
@@ -2519,6 +2532,7 @@ paths:
       parameters:
         - $ref: "#/components/parameters/filterOwner"
         - $ref: "#/components/parameters/filterStatus"
+        - $ref: "#/components/parameters/filterState"
         - $ref: "#/components/parameters/filterCid"
         - $ref: "#/components/parameters/filterName"
         - $ref: "#/components/parameters/filterMatch"
@@ -2541,6 +2555,51 @@ paths:
                   exact:
                     type: boolean
                     description: False if more requests match than were counted.
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/pins/states:
+    get:
+      operationId: countPinStates
+      tags: [pins]
+      summary: Count pin requests by state
+      parameters:
+        - $ref: "#/components/parameters/filterOwner"
+      responses:
+        "200":
+          description: One count per state, or none for `*` with more than 1,000 owners.
+          content:
+            application/json:
+              schema:
+                type: object
+                properties:
+                  states:
+                    type: array
+                    items:
+                      type: object
+                      properties:
+                        state:
+                          $ref: "#/components/schemas/RequestState"
+                        count: {type: integer}
+                        exact: {type: boolean, description: False if more requests may be in this state.}
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/root-kinds:
+    get:
+      operationId: getRootKinds
+      tags: [pins]
+      summary: Show whether pins are files or directories
+      description: The server reads the root blocks through its gateway. That counts neither as egress nor as a read.
+      parameters:
+        - $ref: "#/components/parameters/filterCid"
+      responses:
+        "200":
+          description: The kind of each CID that the caller has pinned. It is `unknown` while no replica can be read.
+          content:
+            application/json:
+              schema:
+                type: object
+                properties:
+                  kinds: {type: object, additionalProperties: {enum: [file, directory, other, unknown]}}
         default:
           $ref: "#/components/responses/Problem"
   /v1/pins/retrying:
@@ -3768,6 +3827,7 @@ paths:
                   $ref: "#/components/schemas/OwnerName"
                 cid:
                   $ref: "#/components/schemas/Cid"
+                unless_pinned: {type: boolean, description: Also respond with 409 if a request of another API keeps the content for as long.}
                 change:
                   $ref: "#/components/schemas/Edit"
       responses:
@@ -3790,6 +3850,8 @@ paths:
       operationId: changeRequest
       tags: [pins]
       summary: Update a request, keeping its ID and creation time
+      parameters:
+        - $ref: "#/components/parameters/ifMatch"
       requestBody:
         required: true
         content:
@@ -3809,6 +3871,8 @@ paths:
       operationId: removeRequest
       tags: [pins]
       summary: Remove a request
+      parameters:
+        - $ref: "#/components/parameters/ifMatch"
       responses:
         "200":
           description: The request.
@@ -3855,6 +3919,8 @@ paths:
                         name: {type: string}
                         status:
                           $ref: "#/components/schemas/PinStatus"
+                        state:
+                          $ref: "#/components/schemas/RequestState"
                         matching: {type: integer}
                         peer:
                           $ref: "#/components/schemas/PeerId"
@@ -3918,6 +3984,11 @@ paths:
                 as_of:
                   type: string
                   description: The `as_of` value of a dry run with this filter. Newer requests are skipped.
+                total:
+                  type: integer
+                  description: |-
+                    The `total` of a dry run with `filter` or `failing`. The job acts on no more pins. If more older requests
+                    match the filter by now, the response is 409 with `selection_changed`.
                 requests:
                   type: array
                   items:
@@ -4178,6 +4249,10 @@ paths:
           in: query
           description: The CID version of files.
           schema: {type: integer, minimum: 0, maximum: 1, default: 1}
+        - name: expire-in
+          in: query
+          description: The time after which the pins expire, such as `72h`. By default, they never do.
+          schema: {type: string}
         - name: file-names
           in: query
           description: With `encoded`, file names are URL-encoded, as for Kubo's `add`.
@@ -4526,7 +4601,8 @@ paths:
                     $ref: "#/components/schemas/PlacementCounts"
                   pinned_per_second: {type: number}
                   peers: {type: integer}
-                  peers_alive: {type: integer}
+                  peers_alive: {type: integer, description: The peers whose agents send heartbeats.}
+                  peers_online: {type: integer, description: Those whose daemons also respond.}
                   health:
                     type: object
                     description: The number of pins by health, unless `count-health` is off. The numbers are absent until the server has scanned the pins after its start.
@@ -5024,12 +5100,18 @@ components:
       in: query
       description: The maximum number of results.
       schema: {type: integer, minimum: 1, maximum: 1000, default: 100}
+    filterState:
+      name: state
+      in: query
+      description: Only requests in this state. It replaces `status`. A page can be short or empty without being the last.
+      schema:
+        $ref: "#/components/schemas/RequestState"
     ifMatch:
       name: If-Match
       in: header
       description: |-
-        The expected version of the request, from its ETag, or 0 if the request must not exist. With any
-        other version nothing changes and the response is 412.
+        The `version` that the caller has read, or 0 if a request must not exist. With any other
+        version nothing changes and the response is 412.
       schema: {type: string, pattern: '^"?[0-9]{1,18}"?$'}
     idempotencyKey:
       name: Idempotency-Key
@@ -5477,6 +5559,9 @@ components:
           type: [string, "null"]
           description: The calling owner, or null for an operator.
         right: {enum: [read, pin, administer]}
+        suspended: {type: boolean, description: Whether the calling owner may only read.}
+        classes: {type: array, items: {type: string}, description: The storage classes to which the token is limited.}
+        priority_max: {enum: [critical, high, normal, low], description: The highest priority that the caller may request.}
         token_id:
           type: [string, "null"]
           description: The ID of the caller's token, or null for the configured admin token.
@@ -5487,6 +5572,7 @@ components:
     Edit:
       description: |-
         A partial update. Omitted fields are not changed. Only operators may set replication factors.
+        A factor of -1 applies to both, and so does a single factor of a new request.
       type: object
       properties:
         name: {type: string}
@@ -5527,12 +5613,19 @@ components:
           description: The first ten rejected pins.
           type: array
           items:
-            type: object
-            properties:
-              cid:
-                $ref: "#/components/schemas/Cid"
-              code: {type: string}
-              message: {type: string}
+            $ref: "#/components/schemas/JobExample"
+        skips:
+          description: Up to ten of the skipped pins.
+          type: array
+          items:
+            $ref: "#/components/schemas/JobExample"
+    JobExample:
+      type: object
+      properties:
+        cid:
+          $ref: "#/components/schemas/Cid"
+        code: {type: string}
+        message: {type: string}
     Checkpoint:
       type: object
       required: [name, time, sequence, state, used_bytes, holds]
@@ -5634,6 +5727,7 @@ components:
         site_cid: {type: [string, "null"], description: The root that the site currently serves.}
         access: {type: string, enum: [public, restricted]}
         egress_bytes: {type: integer, description: Egress in the current UTC month.}
+        version: {type: integer, description: "Identifies the current settings, for `If-Match`. It is not ordered."}
         egress_quota: {type: string, enum: [ok, warning, exceeded], description: "`warning` from 80% of the quota."}
         egress_bytes_max: {type: integer, description: The egress quota per month. 0 means unlimited.}
         egress_bytes_per_second: {type: integer, description: The rate limit on each server. 0 means unlimited.}
@@ -5647,6 +5741,7 @@ components:
       type: object
       required: [name, pins_max, requests_per_second, suspended, created]
       properties:
+        version: {type: integer, description: "Identifies the current settings, for `If-Match`. It is not ordered."}
         id:
           type: integer
           description: The owner's number. It is never reused, unlike the name.
@@ -5837,6 +5932,7 @@ components:
           message: {type: string}
           pins: {type: integer}
           example: {type: string, description: A CID with any details.}
+          example_cid: {type: string}
     OutageImpact:
       type: object
       required: [unavailable, under_replicated, cids]
@@ -5851,6 +5947,7 @@ components:
       properties:
         suspended: {type: boolean}
         peers_down: {type: array, items: {type: string}, description: The peers that cause the suspension.}
+        peers_unavailable: {type: array, items: {type: string}, description: All peers whose agent or daemon is down.}
         sweeps: {type: integer}
         transfers: {type: integer}
         transfer_bytes: {type: integer}
@@ -6176,6 +6273,12 @@ components:
     SizeBytes:
       type: integer
       description: The size of the content in bytes, or 0 until a peer reports it.
+    RequestState:
+      description: |-
+        The stored status, except that a request is `retrying` if it is queued or pinning after a failed attempt,
+        and `unavailable` if it is pinned but no live daemon has it. Lists and counts find up to 1,000 pins in each
+        of these two states.
+      enum: [queued, pinning, retrying, pinned, unavailable, failed]
     PinStatus:
       enum: [queued, pinning, pinned, failed]
     PlacementStatus:
@@ -6247,6 +6350,8 @@ components:
           $ref: "#/components/schemas/Cid"
         status:
           $ref: "#/components/schemas/PinStatus"
+        state:
+          $ref: "#/components/schemas/RequestState"
         created: {type: string, format: date-time}
         version:
           type: integer
@@ -6301,6 +6406,8 @@ components:
           $ref: "#/components/schemas/Cid"
         status:
           $ref: "#/components/schemas/PinStatus"
+        state:
+          $ref: "#/components/schemas/RequestState"
         version: {type: integer}
         created: {type: string, format: date-time}
         updated: {type: string, format: date-time}
@@ -6371,6 +6478,7 @@ components:
       properties:
         status:
           $ref: "#/components/schemas/PlacementStatus"
+        peer_down: {type: boolean, description: Whether the peer's agent or daemon is down.}
         epoch:
           $ref: "#/components/schemas/Epoch"
         attempts: {type: integer}
@@ -6451,6 +6559,7 @@ components:
         - cluster_changed
         - job_begun
         - job_stopped
+        - job_ended
         - feed_changed
         - webhook_created
         - webhook_changed
@@ -6496,6 +6605,7 @@ components:
       type: object
       required: [id, owner, path, status, interval, keep, pin, created, current, pending, versions, last_error]
       properties:
+        version: {type: integer, description: "Identifies the current settings, for `If-Match`. It is not ordered."}
         id: {type: string}
         owner: {type: string}
         path: {type: string, description: "The path in canonical form, such as `/ipns/example.org`."}
@@ -6541,6 +6651,7 @@ components:
     Webhook:
       type: object
       properties:
+        version: {type: integer, description: "Identifies the current settings, for `If-Match`. It is not ordered."}
         id: {type: string}
         owner: {type: string}
         url: {type: string}
@@ -6572,6 +6683,7 @@ components:
         state: {enum: [pending, delivered, failed]}
         attempts: {type: integer, description: The attempts since the message was queued or replayed.}
         last_attempt: {type: [string, "null"], format: date-time}
+        replays: {type: integer, description: How often the message was queued again.}
         next_attempt: {type: [string, "null"], format: date-time}
         status: {type: [integer, "null"], description: The HTTP status of the last attempt.}
         error: {type: [string, "null"]}

@@ -13,6 +13,7 @@ import dev.pinfold.node.documents.PinReader;
 import dev.pinfold.node.feeds.FeedsPart;
 import dev.pinfold.node.feeds.SearchIndex;
 import dev.pinfold.node.gateway.GatewayHostsPart;
+import dev.pinfold.node.gateway.RootKindsPart;
 import dev.pinfold.node.lifecycle.Closing;
 import dev.pinfold.node.member.MemberPort;
 import dev.pinfold.node.member.ReplicationPart;
@@ -64,6 +65,7 @@ public final class Parts {
         new WebhooksPart(membership == null ? null : membership.memberAlerts()::lackingWebhookKey),
         new TrackingPart(),
         new GatewayHostsPart(fleet),
+        new RootKindsPart(fleet),
         new ServerInfoPart());
   }
 

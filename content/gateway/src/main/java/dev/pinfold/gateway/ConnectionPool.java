@@ -39,10 +39,11 @@ final class ConnectionPool implements AutoCloseable {
   private final Map<URI, Deque<HolderConnection>> idle = new HashMap<>();
   private final Deque<ByteBuffer> buffers = new ArrayDeque<>();
 
-  ConnectionPool(Duration timeout, int connectionsMax) {
+  /// @param task the name of the background task that enforces the timeout
+  ConnectionPool(String task, Duration timeout, int connectionsMax) {
     this.timeout = timeout;
     this.connectionsMax = connectionsMax;
-    this.sweeper = new PeriodicTask("gateway-connections", this::sweep, SWEEP);
+    this.sweeper = new PeriodicTask(task, this::sweep, SWEEP);
     sweeper.start();
   }
 

@@ -105,7 +105,9 @@ public final class Gateway implements AutoCloseable {
     this.budget = new MemoryPool(settings.memoryBytes());
     this.cache = new BlockCache(settings.cacheBytes());
     this.types = new ContentTypes(settings.cacheBytes() > 0);
-    this.connections = new ConnectionPool(settings.holderTimeout(), settings.connectionsMax());
+    this.connections =
+        new ConnectionPool(
+            "gateway-connections", settings.holderTimeout(), settings.connectionsMax());
   }
 
   /// Sends the response to a request.

@@ -6,34 +6,36 @@ import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.Placement;
 import dev.pinfold.model.PlacementStatus;
-import dev.pinfold.pins.access.AccessDecision.Grant;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Chooses the holders of one request's root.
 final class RootSources {
 
-  private final Gateway gateway;
-  private final ReaderRequest request;
+  private final Supplier<Holders> fleet;
+  private final Cid root;
+  private final Supplier<@Nullable List<Pin>> refresh;
   private List<Pin> pins;
 
-  RootSources(Gateway gateway, ReaderRequest request, Grant grant) {
-    this.gateway = gateway;
-    this.request = request;
-    this.pins = grant.pins();
+  /// @param refresh reads the root's pins again; it returns null if the reader has lost access
+  RootSources(
+      Supplier<Holders> fleet, Cid root, List<Pin> pins, Supplier<@Nullable List<Pin>> refresh) {
+    this.fleet = fleet;
+    this.root = root;
+    this.pins = pins;
+    this.refresh = refresh;
   }
 
   /// Returns the best holder of a block that has not been tried, or null.
   @Nullable Holder next(Cid block, Set<Holder> tried) {
-    Holders holders = gateway.fleet().holders();
+    Holders holders = fleet.get();
     Holder placed = first(holders.of(pins), tried);
     // The replicas may have moved since the request began.
-    if (placed == null
-        && !pins.isEmpty()
-        && request.decide(gateway.access, gateway.settings.proxies(), request.target().segments())
-            instanceof Grant current) {
-      pins = current.pins();
+    List<Pin> current = placed == null && !pins.isEmpty() ? refresh.get() : null;
+    if (current != null) {
+      pins = current;
       placed = first(holders.of(pins), tried);
     }
     // Without a replica, the blocks can be on the daemon that has received their upload.
@@ -67,13 +69,13 @@ final class RootSources {
   /// Returns whether a holder is known to store the root's whole DAG.
   boolean hasWhole(Holder holder) {
     // Under another codec, the same block can have other links.
-    long codec = request.target().root().codec();
+    long codec = root.codec();
     return pins.stream().anyMatch(pin -> pin.cid().codec() == codec && holder.hasWhole(pin));
   }
 
   /// Has the holder's replica checked, after it has failed to deliver a block intact.
   void reportDamage(Holder holder, Cid block) {
-    gateway.fleet().holders().reportDamage(holder, pins, block);
+    fleet.get().reportDamage(holder, pins, block);
   }
 
   /// Returns the response for a block that no holder has.

@@ -49,7 +49,17 @@ final class ServedBlocks implements Blocks, AutoCloseable {
     this.grant = grant;
     this.takedowns = takedowns;
     this.memory = memory;
-    this.sources = new RootSources(gateway, request, grant);
+    this.sources =
+        new RootSources(
+            () -> gateway.fleet().holders(),
+            request.target().root(),
+            grant.pins(),
+            () ->
+                request.decide(
+                            gateway.access, gateway.settings.proxies(), request.target().segments())
+                        instanceof Grant current
+                    ? current.pins()
+                    : null);
     this.cacheable = sources.hasReplica();
   }
 

@@ -42,7 +42,7 @@ import dev.pinfold.http.admin.pins.OwnedPinsResource;
 import dev.pinfold.http.admin.pins.PinsResource;
 import dev.pinfold.http.admin.pins.PublicationsResource;
 import dev.pinfold.http.admin.pins.RequestsResource;
-import dev.pinfold.http.admin.pins.RetryingResource;
+import dev.pinfold.http.admin.pins.StatesResource;
 import dev.pinfold.http.admin.support.Audit;
 import dev.pinfold.http.admin.transfer.ExportResource;
 import dev.pinfold.http.admin.transfer.ImportResource;
@@ -66,8 +66,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The routes of the admin API. Errors are RFC 9457 problem details, see
-/// [dev.pinfold.http.error.ErrorShape#problemDetails].
-/// Thread-safe.
+/// [dev.pinfold.http.error.ErrorShape#problemDetails]. Thread-safe.
 public final class AdminApi {
 
   /// An agent sends at most 1,000 reports in a request.
@@ -175,7 +174,8 @@ public final class AdminApi {
           .add("GET /v1/pins", OWNER_READ, FOLLOWER, a -> a.pins::list)
           .add("GET /v1/placements", READ, RETRY, a -> a.pins::unsettled)
           .add("GET /v1/pins/count", OWNER_READ, FOLLOWER, a -> a.pins::count)
-          .add("GET /v1/pins/retrying", OWNER_READ, RETRY, a -> a.retrying::list)
+          .add("GET /v1/pins/retrying", OWNER_READ, RETRY, a -> a.states::retrying)
+          .add("GET /v1/pins/states", OWNER_READ, RETRY, a -> a.states::counts)
           .add("GET /v1/pins/{cid}", OWNER_READ, FOLLOWER, a -> a.pins::get)
           .add("GET /v1/pins/{cid}/events", OWNER_READ, FOLLOWER, a -> a.pins::events)
           .add("GET /v1/pins/{cid}/access", OWNER_READ, FOLLOWER, a -> a.pins::access)
@@ -251,7 +251,7 @@ public final class AdminApi {
   private final CapacityResource capacity;
   private final OtherPinsResource otherPins;
   private final PinsResource pins;
-  private final RetryingResource retrying;
+  private final StatesResource states;
   private final OwnedPinsResource owned;
   private final BulkResource bulk;
   private final ImportResource imports;
@@ -262,10 +262,11 @@ public final class AdminApi {
   private final EventsResource events;
 
   /// Creates the API.
+  ///
   /// @param gateway the base URL of links to content; null for no links
   /// @param alerts supplies the firing alerts of the optional parts
   /// @param importOwner the default owner for imports, created if necessary; null if each import
-  ///     must name an owner
+  ///   must name an owner
   /// @param highest the highest priority that owners may request
   /// @param publicUrl the URL at which owners reach the public port; null if it is not configured
   public AdminApi(
@@ -286,7 +287,7 @@ public final class AdminApi {
     Clock deadlines = services.confirmedClock().forDeadlines();
     EditJson edits = new EditJson(deadlines, highest);
     this.front = front;
-    this.session = new SessionResource(services.sessions(), publicUrl);
+    this.session = new SessionResource(services.sessions(), ownerList, highest, publicUrl);
     this.requests = new RequestsResource(services, edits);
     this.jobs = new JobsResource(jobs, ownerList, edits, audit);
     this.overview = new OverviewResource(services);
@@ -327,7 +328,7 @@ public final class AdminApi {
     this.rebalance = new RebalanceResource(services.reconciler().rebalancer(), audit);
     this.scrubs = new ScrubResource(services.peers());
     this.pins = new PinsResource(services);
-    this.retrying = new RetryingResource(services);
+    this.states = new StatesResource(services);
     this.owned = new OwnedPinsResource(service, store, services.peers(), ownerList, deadlines);
     this.bulk = new BulkResource(service, store, services.peers(), ownerList, deadlines);
     this.imports =

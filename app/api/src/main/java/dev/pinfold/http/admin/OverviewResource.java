@@ -25,26 +25,26 @@ record OverviewResource(Services services) {
     List<Peer> alive = peers.stream().filter(services.peers()::isAlive).toList();
     HealthMonitor.Counts health = services.health().counts();
     exchange.json(
-        Json.document(
-            json -> {
-              json.beginObject()
-                  .number("pins", services.store().pinCount())
-                  .number("bytes", services.store().usage().totalBytes());
-              if (requests != null) {
-                OwnersResource.counts(requests, json.name("requests"));
-              }
-              PinJson.counts(services.store().placementCounts(null), json);
-              if (services.health().isEnabled()) {
-                json.beginObject("health").bool("current", health.current());
-                health.pins().forEach((kind, count) -> json.number(kind.word(), count));
-                json.endObject();
-              }
-              json.name("pinned_per_second")
-                  .fraction(services.history().pinnedPerSecond())
-                  .number("peers", peers.size())
-                  .number("peers_alive", alive.size())
-                  .endObject();
-            }));
+        Json.document(json -> {
+          json.beginObject()
+              .number("pins", services.store().pinCount())
+              .number("bytes", services.store().usage().totalBytes());
+          if (requests != null) {
+            OwnersResource.counts(requests, json.name("requests"));
+          }
+          PinJson.counts(services.store().placementCounts(null), json);
+          if (services.health().isEnabled()) {
+            json.beginObject("health").bool("current", health.current());
+            health.pins().forEach((kind, count) -> json.number(kind.word(), count));
+            json.endObject();
+          }
+          json.name("pinned_per_second")
+              .fraction(services.history().pinnedPerSecond())
+              .number("peers", peers.size())
+              .number("peers_alive", alive.size())
+              .number("peers_online", alive.stream().filter(peer -> peer.error().isEmpty()).count())
+              .endObject();
+        }));
   }
 
   void history(Exchange exchange) {
@@ -57,17 +57,16 @@ record OverviewResource(Services services) {
         };
     List<History.Sample> samples = services.history().of(span);
     exchange.json(
-        Json.document(
-            json -> {
-              BiConsumer<String, Function<History.Sample, Long>> column =
-                  (name, figure) -> json.name(name).value(samples.stream().map(figure).toList());
-              json.beginObject();
-              column.accept("at_ms", sample -> sample.at().toEpochMilli());
-              column.accept("pins", History.Sample::pins);
-              column.accept("waiting", History.Sample::waiting);
-              column.accept("failed", History.Sample::failed);
-              column.accept("pinned", History.Sample::pinned);
-              json.endObject();
-            }));
+        Json.document(json -> {
+          BiConsumer<String, Function<History.Sample, Long>> column =
+              (name, figure) -> json.name(name).value(samples.stream().map(figure).toList());
+          json.beginObject();
+          column.accept("at_ms", sample -> sample.at().toEpochMilli());
+          column.accept("pins", History.Sample::pins);
+          column.accept("waiting", History.Sample::waiting);
+          column.accept("failed", History.Sample::failed);
+          column.accept("pinned", History.Sample::pinned);
+          json.endObject();
+        }));
   }
 }

@@ -4,18 +4,25 @@ import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.http.Exchange;
 import dev.pinfold.http.admin.owners.TokensResource;
 import dev.pinfold.http.admin.support.Parameters;
+import dev.pinfold.http.admin.support.Scope;
 import dev.pinfold.http.auth.Principal;
 import dev.pinfold.http.auth.SessionCookie;
 import dev.pinfold.http.auth.TokenAuthenticator;
 import dev.pinfold.http.error.Failure;
 import dev.pinfold.http.json.Json;
+import dev.pinfold.model.Priority;
+import dev.pinfold.pins.service.Owner;
+import dev.pinfold.pins.service.Owners;
 import dev.pinfold.pins.service.Sessions;
 import java.net.URI;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /// Serves the caller's identity, and exchanges a token for a browser session.
-record SessionResource(Sessions sessions, @Nullable URI publicUrl) {
+///
+/// @param highest the highest priority that owners may request
+record SessionResource(
+    Sessions sessions, Owners owners, Priority highest, @Nullable URI publicUrl) {
 
   void get(Exchange exchange) {
     Parameters.of(exchange);
@@ -57,20 +64,23 @@ record SessionResource(Sessions sessions, @Nullable URI publicUrl) {
 
   private void answer(Exchange exchange, @Nullable String key) {
     Principal caller = exchange.principal();
+    Owner owner = Scope.of(exchange, owners).only();
     exchange.setHeader("Cache-Control", "no-store");
     exchange.json(
-        Json.document(
-            json -> {
-              json.beginObject()
-                  .text("caller", caller.owner())
-                  .text("owner", caller.confined() ? caller.owner() : null)
-                  .text("right", caller.right().word())
-                  .text("token_id", TokensResource.id(caller.tokenHash()))
-                  .text("pinning_url", publicUrl == null ? null : publicUrl.toString());
-              if (key != null) {
-                json.text("key", key);
-              }
-              json.endObject();
-            }));
+        Json.document(json -> {
+          json.beginObject()
+              .text("caller", caller.owner())
+              .text("owner", caller.confined() ? caller.owner() : null)
+              .text("right", caller.right().word())
+              .bool("suspended", owner != null && owner.suspended())
+              .texts("classes", caller.limits().classes())
+              .text("priority_max", (owner == null ? Priority.CRITICAL : highest).word())
+              .text("token_id", TokensResource.id(caller.tokenHash()))
+              .text("pinning_url", publicUrl == null ? null : publicUrl.toString());
+          if (key != null) {
+            json.text("key", key);
+          }
+          json.endObject();
+        }));
   }
 }

@@ -18,6 +18,7 @@ import dev.pinfold.model.PlacementNotes;
 import dev.pinfold.model.Priority;
 import dev.pinfold.pins.requests.SpecRules;
 import dev.pinfold.pins.service.Owner;
+import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -99,7 +100,9 @@ public final class UploadHandler {
   ///
   /// @param car whether the body contains CAR files
   /// @param wrapped whether files are wrapped in a directory
-  public record Content(boolean car, boolean wrapped, int cidVersion, Dialect dialect) {}
+  /// @param lifetime the time after which the pins expire; null for never
+  public record Content(
+      boolean car, boolean wrapped, int cidVersion, Dialect dialect, @Nullable Duration lifetime) {}
 
   /// A pinned root, and the name of the file or directory that it came from.
   public record Root(Cid cid, String file) {}
@@ -113,7 +116,15 @@ public final class UploadHandler {
         AddOptions.defaults(content.car(), content.wrapped(), content.cidVersion());
     try (UploadRun run = new UploadRun(uploads(), source, owner, command, content.dialect())) {
       run.run((root, existing) ->
-          merged(new PinSpec.Builder().name(newName(name, run, root, existing)).build(), existing));
+          merged(
+              new PinSpec.Builder()
+                  .name(newName(name, run, root, existing))
+                  .expireAt(
+                      content.lifetime() == null
+                          ? null
+                          : uploads().clock().instant().plus(content.lifetime()))
+                  .build(),
+              existing));
       return run.pinnedRoots();
     }
   }

@@ -492,4 +492,8 @@ public final class Uploads implements AutoCloseable {
     // The task may be waiting for an unresponsive daemon.
     task.close();
   }
+
+  Clock clock() {
+    return clock;
+  }
 }

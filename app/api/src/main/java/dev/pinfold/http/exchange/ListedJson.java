@@ -14,6 +14,7 @@ import dev.pinfold.http.json.JsonValue.JsonNumber;
 import dev.pinfold.http.json.JsonValue.JsonObject;
 import dev.pinfold.http.json.JsonValue.JsonText;
 import dev.pinfold.model.Cid;
+import dev.pinfold.model.IpfsLink;
 import dev.pinfold.model.PinMode;
 import dev.pinfold.model.PinSpec;
 import dev.pinfold.pins.service.PinService.Imported;
@@ -25,13 +26,13 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Parses the JSON pin lists of programs other than IPFS Cluster.
+///
 /// @param cluster parses IPFS Cluster's own format
 /// @param ignored receives the fields that are not imported
 record ListedJson(ClusterLine cluster, IgnoredInput ignored) {
 
-  private static final List<String> PREFIXES = List.of("ipfs://", "/ipfs/");
-
   /// The field paths that one program uses for a pin.
+  ///
   /// @param sign a field that identifies the program
   private record Shape(Form form, String sign, String cid, String name, String metadata) {
 
@@ -62,6 +63,7 @@ record ListedJson(ClusterLine cluster, IgnoredInput ignored) {
           new Shape(Form.STORACHA, "root", "root", "", ""));
 
   /// Parses one pin object.
+  ///
   /// @param member its key in the enclosing object, which is the CID in Kubo's output
   Listed read(long line, JsonObject pin, @Nullable String member) {
     if (member != null) {
@@ -131,16 +133,12 @@ record ListedJson(ClusterLine cluster, IgnoredInput ignored) {
 
   /// Parses a CID, which may be written as an IPFS path or URL.
   static Cid parse(String text) {
-    String cid = text;
-    for (String prefix : PREFIXES) {
-      cid = cid.startsWith(prefix) ? cid.substring(prefix.length()) : cid;
-    }
-    if (cid.isEmpty()) {
+    if (text.isEmpty()) {
       throw new ProblemException(
           Problem.of(
               Problem.Kind.INVALID, ErrorCodes.MISSING_JSON_MEMBER, "The entry has no CID."));
     }
-    return Cid.parse(cid.endsWith("/") ? cid.substring(0, cid.length() - 1) : cid);
+    return IpfsLink.cid(text);
   }
 
   private Listed ipfs(long line, JsonObject pin, String cid, String name) {
@@ -148,8 +146,9 @@ record ListedJson(ClusterLine cluster, IgnoredInput ignored) {
   }
 
   /// Returns the entry for a pin listed by an IPFS daemon.
+  ///
   /// @param type `recursive`, `direct` or `indirect`, the last optionally followed by the parent
-  ///     pin
+  ///   pin
   Listed ofDaemon(long line, String cid, String type, String name) {
     Cid parsed = parse(cid);
     if (type.startsWith("indirect")) {
@@ -185,24 +184,23 @@ record ListedJson(ClusterLine cluster, IgnoredInput ignored) {
       object
           .asObject()
           .members()
-          .forEach(
-              (name, value) -> {
-                switch (value) {
-                  case JsonText text -> texts.put(name, text.text());
-                  case JsonNumber number -> {
-                    // An exponent can expand a number a hundredfold, so stop once the metadata is
-                    // invalid anyway.
-                    if (digits[0] <= PinLists.PIN_BYTES_MAX) {
-                      String plain = number.number().toPlainString();
-                      digits[0] += plain.length();
-                      texts.put(name, plain);
-                    }
-                  }
-                  case JsonBool bool -> texts.put(name, Boolean.toString(bool.value()));
-                  case JsonValue.JsonNull _ -> {}
-                  default -> value.asText();
+          .forEach((name, value) -> {
+            switch (value) {
+              case JsonText text -> texts.put(name, text.text());
+              case JsonNumber number -> {
+                // An exponent can expand a number a hundredfold, so stop once the metadata is
+                // invalid anyway.
+                if (digits[0] <= PinLists.PIN_BYTES_MAX) {
+                  String plain = number.number().toPlainString();
+                  digits[0] += plain.length();
+                  texts.put(name, plain);
                 }
-              });
+              }
+              case JsonBool bool -> texts.put(name, Boolean.toString(bool.value()));
+              case JsonValue.JsonNull _ -> {}
+              default -> value.asText();
+            }
+          });
     }
     return texts;
   }

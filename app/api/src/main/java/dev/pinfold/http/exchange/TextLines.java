@@ -7,6 +7,7 @@ import dev.pinfold.files.JsonDocuments;
 import dev.pinfold.files.JsonDocuments.Document;
 import dev.pinfold.files.TableRows;
 import dev.pinfold.http.exchange.Listed.Wish;
+import dev.pinfold.model.IpfsLink;
 import dev.pinfold.model.PinMode;
 import dev.pinfold.model.PinSpec;
 import dev.pinfold.model.PinType;
@@ -27,9 +28,8 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// Parses pins from text: command output, plain CIDs and tables.
-/// Lines before the first CID are buffered until it is clear whether they are titles or a header.
-/// Not thread-safe.
+/// Parses pins from text: command output, plain CIDs and tables. Lines before the first CID are
+/// buffered until it is clear whether they are titles or a header. Not thread-safe.
 final class TextLines {
 
   /// The maximum number of lines before the first CID.
@@ -81,8 +81,9 @@ final class TextLines {
           Pattern.DOTALL);
 
   /// Matches strings that look like a CID.
-  private static final Pattern LIKE_CID =
-      Pattern.compile("(?:/ipfs/|ipfs://)?(?:[A-Za-z0-9_-]{40,}|bafkq[a-z2-7]+)/?");
+  private static final Pattern LIKE_CID = Pattern.compile("[A-Za-z0-9_-]{40,}|bafkq[a-z2-7]+");
+
+  private static final Pattern SEPARATOR = Pattern.compile("[,;|\t]");
 
   private static final Pattern HAS_CID = Pattern.compile("(?<![\\w-])[\\w-]{40,}(?![\\w-])");
 
@@ -134,6 +135,7 @@ final class TextLines {
   private record Row(long line, String text) {}
 
   /// The 0-based CID and name columns. The name column is -1 if absent.
+  ///
   /// @param header the headings; empty if there are none
   /// @param onlyCid whether a heading identifies the CID column. If not, every CID is pinned
   private record Table(char separator, int cid, int name, List<String> header, boolean onlyCid) {
@@ -190,14 +192,17 @@ final class TextLines {
     Row row;
     try {
       row = row(document);
-    } catch (CharacterCodingException _) {
-      settle(to);
+    } catch (CharacterCodingException e) {
       Problem problem =
           Problem.of(
               Problem.Kind.INVALID,
               ErrorCodes.NOT_UTF8,
               "The line is not valid UTF-8. Save the file as UTF-8 (in a spreadsheet, as"
                   + " \"CSV UTF-8\").");
+      if (!amongJson && mayBeHeader(document)) {
+        throw new ProblemException(problem.with("line", document.line()), e);
+      }
+      settle(to);
       to.add(PinLists.unusable(document.line(), "", problem));
       return;
     }
@@ -235,6 +240,15 @@ final class TextLines {
         || row.text().length() > PinLists.PIN_BYTES_MAX / TITLES_MAX) {
       settle(to);
     }
+  }
+
+  /// Without its header, a table would be imported without names, or with the wrong CIDs.
+  private boolean mayBeHeader(Document line) {
+    String text = new String(line.bytes(), StandardCharsets.ISO_8859_1);
+    return table == null
+        && lineForm == null
+        && SEPARATOR.matcher(text).find()
+        && !HAS_CID.matcher(text).find();
   }
 
   /// Starts a table at its header or first row, which is the last buffered line.
@@ -342,11 +356,11 @@ final class TextLines {
   /// Parses a line in a format that needs no header. Returns null if it matches no such format.
   private @Nullable Listed line(Row row) {
     String text = row.text().strip();
-    if (LIKE_CID.matcher(text).matches()) {
+    if (isLikeCid(text)) {
       return tried(row, text, () -> pins.plain(row.line(), Form.CIDS, text, ""));
     }
     Matcher added = ADDED.matcher(text);
-    if (added.matches() && LIKE_CID.matcher(added.group(1)).matches()) {
+    if (added.matches() && isLikeCid(added.group(1))) {
       String name = added.group(2) == null ? "" : added.group(2);
       return tried(
           row, added.group(1), () -> pins.plain(row.line(), Form.ADDED, added.group(1), name));
@@ -453,11 +467,10 @@ final class TextLines {
 
   /// Drops a heading and comments before the first CID, and rejects any other lines there.
   private void belowTitles(Deque<Listed> to) {
-    above.removeIf(
-        row ->
-            row.text().startsWith("#")
-                || isNamed(row.text(), CID_NAMES)
-                || plain(row.text()).equals("cidname"));
+    above.removeIf(row ->
+        row.text().startsWith("#")
+            || isNamed(row.text(), CID_NAMES)
+            || plain(row.text()).equals("cidname"));
     settle(to);
   }
 
@@ -466,7 +479,7 @@ final class TextLines {
   private static boolean isMeantAsPin(Row row) {
     for (char separator : TableRows.SEPARATORS) {
       for (String cell : split(row.text(), separator)) {
-        if (LIKE_CID.matcher(cell).matches()) {
+        if (isLikeCid(cell)) {
           return true;
         }
       }
@@ -527,9 +540,18 @@ final class TextLines {
     return -1;
   }
 
+  /// A URL that continues with a separator is a row, even after its query.
+  private static boolean isLikeCid(String text) {
+    return LIKE_CID.matcher(text).matches()
+        || (text.indexOf('/') >= 0
+            && text.indexOf(' ') < 0
+            && !SEPARATOR.matcher(text).find()
+            && LIKE_CID.matcher(IpfsLink.plain(text)).matches());
+  }
+
   /// Parses the cell to be sure, because file digests look like CIDs.
   private static boolean isCid(String cell) {
-    if (!LIKE_CID.matcher(cell).matches()) {
+    if (!isLikeCid(cell)) {
       return false;
     }
     try {

@@ -1,5 +1,6 @@
 package dev.pinfold.http.uploads;
 
+import dev.pinfold.base.DurationText;
 import dev.pinfold.http.Query;
 import dev.pinfold.http.admin.support.Parameters;
 import dev.pinfold.http.cluster.UploadHandler;
@@ -8,12 +9,16 @@ import dev.pinfold.http.form.FormConverter.Dialect;
 import dev.pinfold.pins.requests.SpecRules;
 import dev.pinfold.pins.service.Owner;
 import dev.pinfold.pins.service.PinService;
+import java.time.Duration;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /// The options of an upload, which are stored and passed on as a query string.
 ///
 /// @param name the name of the pins; may be empty
 record UploadSettings(Query query, UploadHandler.Content content, String name) {
+
+  private static final int LIFETIME_DAYS_MAX = 36_525;
 
   /// Parses the query parameters of `POST /v1/uploads`.
   static UploadSettings parse(String rawQuery) {
@@ -36,8 +41,20 @@ record UploadSettings(Query query, UploadHandler.Content content, String name) {
             format.equals("car"),
             parameters.flag("wrap"),
             (int) parameters.number("cid-version", 1, 0, 1),
-            dialect),
+            dialect,
+            lifetime(parameters.text("expire-in"))),
         Objects.requireNonNullElse(parameters.text("name"), ""));
+  }
+
+  private static @Nullable Duration lifetime(@Nullable String text) {
+    Duration lifetime = text == null ? null : DurationText.parse(text);
+    if (text != null
+        && (lifetime == null
+            || lifetime.toSeconds() < 1
+            || lifetime.toDays() > LIFETIME_DAYS_MAX)) {
+      throw Parameters.invalid("expire-in", text, "a duration from 1s to 100 years, such as 72h");
+    }
+    return lifetime;
   }
 
   static Parameters parameters(Query query) {
@@ -50,6 +67,7 @@ record UploadSettings(Query query, UploadHandler.Content content, String name) {
         "cid-version",
         "length",
         "file-names",
+        "expire-in",
         "class",
         "tier");
   }

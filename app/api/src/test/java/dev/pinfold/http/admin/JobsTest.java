@@ -104,7 +104,14 @@ class JobsTest {
         "done 500 4 0",
         run("{'action':'remove','filter':'owner=*','as_of':" + counted.path("as_of") + "}"));
     assertEquals(4, count("owner=*"));
-    assertEquals("job_begun", server.get("/v1/events").json().at("/events/0/kind").asText());
+    assertEquals(1, server.get("/v1/events?kind=job_begun").json().path("events").size());
+    assertTrue(
+        server
+            .get("/v1/events?kind=job_ended")
+            .json()
+            .at("/events/0/details")
+            .asText()
+            .contains("500 done, 4 skipped, 0 rejected"));
     assertEquals(Map.of(), server.services.registry().list("job-orders", "", 1));
   }
 
@@ -153,15 +160,9 @@ class JobsTest {
         .work()
         .acknowledge(
             server.store.page(null, 450).stream()
-                .map(
-                    pin ->
-                        new Command.Acknowledge(
-                            pin.cid(),
-                            "a",
-                            pin.version(),
-                            Command.Observation.FAILED,
-                            "no route",
-                            0))
+                .map(pin ->
+                    new Command.Acknowledge(
+                        pin.cid(), "a", pin.version(), Command.Observation.FAILED, "no route", 0))
                 .toList());
     assertEquals(
         "no route",

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pinfold.http.MemoryTransport;
 import dev.pinfold.http.auth.Principal;
 import dev.pinfold.http.auth.Right;
@@ -185,7 +186,8 @@ class PinsTest {
     assertEquals("high", request.path("priority").asText());
     assertEquals("\"" + request.path("version").asLong() + "\"", made.headers().get("etag"));
     JsonNode pin = server.get("/v1/pins/" + CID).json();
-    assertEquals(request, pin.path("requests").path(0));
+    assertEquals(
+        ((ObjectNode) request.deepCopy()).put("state", "queued"), pin.path("requests").path(0));
     assertEquals("p1", pin.path("allocations").path(0).asText());
     assertEquals("pin_queued", pin.path("placements").path("p1").path("status").asText());
     assertEquals(404, server.get("/v1/owners/bob/pins/" + CID).status());

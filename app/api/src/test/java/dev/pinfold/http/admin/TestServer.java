@@ -19,6 +19,7 @@ import dev.pinfold.http.admin.parts.ContentBackupResource;
 import dev.pinfold.http.admin.parts.DenylistResource;
 import dev.pinfold.http.admin.parts.FeedsResource;
 import dev.pinfold.http.admin.parts.NetworkResource;
+import dev.pinfold.http.admin.parts.RootKindsResource;
 import dev.pinfold.http.admin.parts.ShardsResource;
 import dev.pinfold.http.admin.parts.TrackedNamesResource;
 import dev.pinfold.http.admin.parts.VolumesResource;
@@ -196,6 +197,7 @@ final class TestServer implements AutoCloseable {
         .and(
             TrackedNamesResource.ROUTES.bind(
                 new TrackedNamesResource(null, services, false, Priority.NORMAL, "cluster", audit)))
+        .and(RootKindsResource.ROUTES.bind(new RootKindsResource(_ -> null, services)))
         .and(PeerGatewaysResource.ROUTES.bind(new PeerGatewaysResource(null, services, audit)))
         .and(
             DenylistResource.ROUTES.bind(

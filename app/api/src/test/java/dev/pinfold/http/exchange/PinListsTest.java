@@ -251,6 +251,21 @@ class PinListsTest {
   }
 
   @Test
+  void read_unreadableHeader_importsNothing() {
+    byte[] latin =
+        ("Name;CID;Gr\u00f6\u00dfe\na;" + MUSIC + ";1\n").getBytes(StandardCharsets.ISO_8859_1);
+    assertEquals(
+        "not_utf8", assertThrows(ProblemException.class, () -> read(latin, null)).problem().code());
+  }
+
+  @Test
+  void read_gatewayUrls_areCids() {
+    String url = "https://gateway.example/ipfs/" + MUSIC + "?filename=a";
+    assertEquals(List.of(MUSIC), cids(read(url + "\n")));
+    assertEquals(List.of("song"), names(read(url + ",song\n,\n")));
+  }
+
+  @Test
   void takesNamesFromTheColumnThatIsAskedFor() {
     String table = "Name,Album,CID\na,x," + MUSIC + "\nb,y," + NOTES + "\n";
     byte[] bytes = table.getBytes(StandardCharsets.UTF_8);

@@ -15,8 +15,8 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Checks a configuration and the machine that it will run on, within a few seconds.
-/// Never run this inside a server, see [DataCheck].
+/// Checks a configuration and the machine that it will run on, within a few seconds. Never run this
+/// inside a server, see [DataCheck].
 public final class Doctor {
 
   private static final int TIMEOUT_MILLIS = 10_000;
@@ -40,6 +40,7 @@ public final class Doctor {
   }
 
   /// Runs all checks. If the configuration is invalid, reports only its errors.
+  ///
   /// @param file the configuration file; null to use the defaults
   /// @param overrides as for [NodeConfig#read(Path, Map)]
   public List<Finding> examine(@Nullable Path file, Map<String, String> overrides) {
@@ -137,8 +138,9 @@ public final class Doctor {
         new IpfsCheck(Duration.ofMillis(probe.timeoutMillis())).examine(config.ipfs());
     ClockCheck.OtherClock daemon =
         new ClockCheck.OtherClock("the IPFS daemon", ipfs.date(), clock.instant());
-    findings.add(ipfs.finding());
     URI api = config.ipfs().addApi();
+    List<Finding> given = api == null ? IpfsCheck.examineRunning(running) : List.of();
+    findings.addAll(given.isEmpty() ? List.of(ipfs.finding()) : given);
     if (api != null && ipfs.finding().status() == Finding.Status.OK) {
       findings.addAll(
           KuboCheck.examine(api, config.ipfs().authorizationHeader()).stream()

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Checks that the IPFS daemon used for adding content responds.
@@ -24,6 +25,7 @@ final class IpfsCheck {
   }
 
   /// The result of the check.
+  ///
   /// @param date the daemon's time; null if it was not reported
   record Result(Finding finding, @Nullable Instant date) {}
 
@@ -57,6 +59,24 @@ final class IpfsCheck {
                   + " content through Pinfold"),
           null);
     }
+  }
+
+  /// Reports a daemon that the server has from its command line, and not from the configuration.
+  static List<Finding> examineRunning(RunningServer server) {
+    return server
+        .ask(
+            "/v1/uploads",
+            SUBJECT,
+            "pinfold add",
+            answer ->
+                answer.asObject().required("enabled").asBool()
+                    ? List.of(
+                        Finding.ok(
+                            SUBJECT, "set by the running server's options; content can be added"))
+                    : List.of())
+        .stream()
+        .filter(finding -> finding.status() == Finding.Status.OK)
+        .toList();
   }
 
   private static Finding examineSocket(URI socket, IpfsConfig config) {

@@ -1,5 +1,6 @@
 package dev.pinfold.feeds.webhooks;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonValue;
 import dev.pinfold.feeds.RowJson;
 import java.nio.charset.StandardCharsets;
@@ -15,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// @param body the JSON payload
 /// @param due the time of the next attempt, if the message is pending
 /// @param last the most recent attempt, or null
+/// @param replays how often the message was queued again
 public record Message(
     String id,
     String type,
@@ -23,7 +25,8 @@ public record Message(
     State state,
     int attempts,
     long due,
-    @Nullable Attempt last) {
+    @Nullable Attempt last,
+    @JsonInclude(JsonInclude.Include.NON_DEFAULT) int replays) {
 
   /// The states of a delivery. A message has failed when all its attempts have.
   public enum State {
@@ -44,8 +47,8 @@ public record Message(
   /// @param error null on success
   public record Attempt(long at, int status, @Nullable String error) {}
 
-  /// Derives an id from a string that identifies an event, so that the event gets the same id if
-  /// it is collected again after a crash.
+  /// Derives an id from a string that identifies an event, so that the event gets the same id if it
+  /// is collected again after a crash.
   static String idOf(Webhook webhook, EventType type, String event) {
     String name = webhook.id() + " " + type.word() + " " + event;
     UUID hash = UUID.nameUUIDFromBytes(name.getBytes(StandardCharsets.UTF_8));
@@ -57,19 +60,18 @@ public record Message(
   /// @param data writes the fields of `data`, except for `owner`
   static Message of(Webhook to, EventType type, String event, long at, RowJson.Writing data) {
     byte[] body =
-        RowJson.bytes(
-            json -> {
-              json.writeStartObject();
-              json.writeStringField("type", type.word());
-              json.writeStringField("timestamp", Instant.ofEpochMilli(at).toString());
-              json.writeObjectFieldStart("data");
-              json.writeStringField("owner", to.ownerName());
-              data.to(json);
-              json.writeEndObject();
-              json.writeEndObject();
-            });
+        RowJson.bytes(json -> {
+          json.writeStartObject();
+          json.writeStringField("type", type.word());
+          json.writeStringField("timestamp", Instant.ofEpochMilli(at).toString());
+          json.writeObjectFieldStart("data");
+          json.writeStringField("owner", to.ownerName());
+          data.to(json);
+          json.writeEndObject();
+          json.writeEndObject();
+        });
     String text = new String(body, StandardCharsets.UTF_8);
-    return new Message(idOf(to, type, event), type.word(), at, text, State.PENDING, 0, 0, null);
+    return new Message(idOf(to, type, event), type.word(), at, text, State.PENDING, 0, 0, null, 0);
   }
 
   /// Creates the notice that events were lost.
@@ -79,11 +81,11 @@ public record Message(
   }
 
   Message after(Attempt attempt, State next, long nextDue) {
-    return new Message(id, type, at, body, next, attempts + 1, nextDue, attempt);
+    return new Message(id, type, at, body, next, attempts + 1, nextDue, attempt, replays);
   }
 
   /// Returns this message at the start of the retry schedule.
   Message restart() {
-    return new Message(id, type, at, body, State.PENDING, 0, 0, last);
+    return new Message(id, type, at, body, State.PENDING, 0, 0, last, replays + 1);
   }
 }

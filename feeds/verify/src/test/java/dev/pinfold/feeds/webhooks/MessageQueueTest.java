@@ -52,7 +52,7 @@ class MessageQueueTest {
 
   private static List<Message> messages(int from, int count) {
     return IntStream.range(from, from + count)
-        .mapToObj(n -> new Message("m" + n, "t", n, "x".repeat(300), State.PENDING, 0, 0, null))
+        .mapToObj(n -> new Message("m" + n, "t", n, "x".repeat(300), State.PENDING, 0, 0, null, 0))
         .toList();
   }
 
@@ -134,7 +134,8 @@ class MessageQueueTest {
     String segment =
         """
         {"messages": [{"id": "m0", "type": "t", "at": 0, "body": "%s", "state": "pending",
-          "attempts": 0, "due": 0, "last": null}]}""";
+          "attempts": 0, "due": 0, "last": null}]}\
+        """;
     registry.put(KIND, "wh-0", segment.replace("%s", "x".repeat(300)).getBytes(UTF_8));
   }
 
@@ -163,7 +164,8 @@ class MessageQueueTest {
     queue().append(messages(0, 5));
     String head =
         """
-        {"first": 0, "last": 1, "replays": 0, "health": {"pending": 5, "dropped": 0, "announced": 0}}""";
+        {"first": 0, "last": 1, "replays": 0, "health": {"pending": 5, "dropped": 0, "announced": 0}}\
+        """;
     registry.put("webhook-queues", "wh", head.getBytes(UTF_8));
     queue().append(messages(5, 1));
 

@@ -1,11 +1,16 @@
 package dev.pinfold.pins.jobs;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonValue;
+import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.model.Cid;
 import dev.pinfold.pins.records.AsText;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The progress of an [Order]. The component names are part of the stored format.
@@ -59,7 +64,7 @@ public record Job(
   /// What is done.
   ///
   /// @param skipped pins that were gone, there already, or newer than the count
-  /// @param refusals the first few
+  /// @param refusals the first few rejected pins, and the first few [skipped][Refusal#isSkip] ones
   /// @param cursor where the next page begins; null for the first, and after the last
   public record Progress(
       long done, long skipped, long refused, List<Refusal> refusals, @Nullable String cursor) {
@@ -71,7 +76,35 @@ public record Job(
   }
 
   /// A pin that was left as it is.
-  public record Refusal(Cid cid, String code, String message) {}
+  public record Refusal(Cid cid, String code, String message) {
+
+    private static final Set<String> SKIPS =
+        Set.of(ErrorCodes.NOT_PINNED, ErrorCodes.PINNED_ALREADY, ErrorCodes.SELECTION_CHANGED);
+
+    /// Returns whether the pin needed no change, or was not among the confirmed ones.
+    @JsonIgnore
+    public boolean isSkip() {
+      return SKIPS.contains(code);
+    }
+  }
+
+  /// Describes the result for the audit log.
+  String outcome() {
+    String reasons =
+        Stream.concat(Stream.ofNullable(reason), progress.refusals().stream().map(Refusal::message))
+            .distinct()
+            .map(text -> "; " + text)
+            .collect(Collectors.joining());
+    return "%s: %s %s: %s done, %s skipped, %s rejected%s"
+        .formatted(
+            id,
+            action.word(),
+            state.word(),
+            progress.done(),
+            progress.skipped(),
+            progress.refused(),
+            reasons);
+  }
 
   boolean isRunning() {
     return state == State.RUNNING;

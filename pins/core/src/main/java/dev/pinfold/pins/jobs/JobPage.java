@@ -10,17 +10,20 @@ import dev.pinfold.model.PinSpec;
 import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.model.RequestId;
 import dev.pinfold.pins.Outcome;
+import dev.pinfold.pins.PinBatches;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.background.KeyRange;
 import dev.pinfold.pins.background.Listing;
 import dev.pinfold.pins.background.StoreFailures;
 import dev.pinfold.pins.background.Walk;
+import dev.pinfold.pins.requests.ExistingRequests;
 import dev.pinfold.pins.service.Owner;
 import dev.pinfold.pins.service.PinService;
 import dev.pinfold.pins.service.RequestSearch;
 import dev.pinfold.pins.service.Services;
 import dev.pinfold.pins.service.Wish;
 import dev.pinfold.pins.service.Withdrawal;
+import dev.pinfold.pins.states.StateSearch;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -75,13 +78,23 @@ final class JobPage {
 
   private @Nullable String matching(Order.Matching matching, @Nullable String cursor) {
     RequestId behind = cursor == null ? null : RequestId.parse(cursor).orElseThrow();
-    RequestSearch.Page page = services.search().list(matching.query(), PINS, behind);
-    // Not by the query: it goes by the times of ids, which may run ahead of the clock.
-    List<PinRequest> counted =
-        page.requests().stream().filter(one -> !one.created().isAfter(matching.asOf())).toList();
-    skipped += page.requests().size() - counted.size();
+    RequestSearch.Page page =
+        new StateSearch(services).list(matching.query(), matching.state(), PINS, behind);
+    long left = Objects.requireNonNullElse(matching.confirmed(), Long.MAX_VALUE) - done - refused;
+    List<PinRequest> counted = new ArrayList<>();
+    for (PinRequest request : page.requests()) {
+      // Not by the query: it goes by the times of ids, which may run ahead of the clock.
+      if (request.created().isAfter(matching.asOf()) || counted.size() >= left) {
+        skip(
+            request.cid(),
+            ErrorCodes.SELECTION_CHANGED,
+            "the pin was not among those that were counted");
+      } else {
+        counted.add(request);
+      }
+    }
     touch(counted);
-    return page.next() == null ? null : page.next().toString();
+    return page.next() == null || counted.size() >= left ? null : page.next().toString();
   }
 
   private static <T> @Nullable String slice(
@@ -101,16 +114,25 @@ final class JobPage {
 
   private void add(int owner, List<Order.Named> pins) {
     PinSpec spec = order.edit().apply(PinSpec.DEFAULT);
+    List<@Nullable Pin> stored =
+        PinBatches.abridged(services.store(), pins.stream().map(Order.Named::cid).toList());
+    List<Order.Named> absent = new ArrayList<>();
+    for (int i = 0; i < pins.size(); i++) {
+      if (ExistingRequests.cover(services.store(), owner, stored.get(i), spec)) {
+        skipExisting(pins.get(i).cid());
+      } else {
+        absent.add(pins.get(i));
+      }
+    }
     List<Wish> wishes =
-        pins.stream()
-            .map(
-                pin ->
-                    new Wish(
-                        pin.cid(),
-                        pin.name().isEmpty() ? spec : spec.toBuilder().name(pin.name()).build(),
-                        true,
-                        null,
-                        0L))
+        absent.stream()
+            .map(pin ->
+                new Wish(
+                    pin.cid(),
+                    pin.name().isEmpty() ? spec : spec.toBuilder().name(pin.name()).build(),
+                    true,
+                    null,
+                    0L))
             .toList();
     as(owner, wishes.stream().map(Wish::cid).toList(), her -> services.pins().want(her, wishes));
   }
@@ -121,10 +143,11 @@ final class JobPage {
         new Walk<>(
                 store, Listing.unsettled(store, KeyRange.ALL, peer, FAILED), PINS, services.clock())
             .resume(Objects.requireNonNullElse(cursor, ""));
-    List<Cid> cids = walk.next().stream().map(Pin::cid).toList();
+    long left = Math.max(0, job.total() - job.progress().seen());
+    List<Cid> cids = walk.next().stream().limit(left).map(Pin::cid).toList();
     count(cids, services.pins().recover(cids, peer));
     // What fails again comes back to this list.
-    return job.progress().seen() >= job.total() || walk.hasEnded() ? null : walk.position();
+    return cids.size() >= left || walk.hasEnded() ? null : walk.position();
   }
 
   private void touch(List<PinRequest> requests) {
@@ -170,11 +193,23 @@ final class JobPage {
           || StoreFailures.isRetryable(problem)) {
         outcomes.get(i).orThrow();
         done++;
+      } else if (problem.code().equals(needless) && order.action() == Action.ADD) {
+        skipExisting(cids.get(i));
       } else if (problem.code().equals(needless)) {
-        skipped++;
+        skip(cids.get(i), ErrorCodes.NOT_PINNED, "the pin no longer exists");
       } else if (refused++ < REFUSALS_MAX) {
         refusals.add(new Job.Refusal(cids.get(i), problem.code(), problem.message()));
       }
+    }
+  }
+
+  private void skipExisting(Cid cid) {
+    skip(cid, ErrorCodes.PINNED_ALREADY, "the owner has already pinned the CID");
+  }
+
+  private void skip(Cid cid, String code, String reason) {
+    if (skipped++ < REFUSALS_MAX) {
+      refusals.add(new Job.Refusal(cid, code, reason));
     }
   }
 }

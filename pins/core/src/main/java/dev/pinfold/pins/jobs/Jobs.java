@@ -8,13 +8,16 @@ import dev.pinfold.base.access.Actor;
 import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.Registry;
+import dev.pinfold.pins.RequestQuery;
 import dev.pinfold.pins.background.Lease;
 import dev.pinfold.pins.background.StoreFailures;
 import dev.pinfold.pins.records.RecordKind;
 import dev.pinfold.pins.records.RecordTable;
+import dev.pinfold.pins.service.AuditEvent;
 import dev.pinfold.pins.service.RestoreMark;
 import dev.pinfold.pins.service.Services;
 import dev.pinfold.pins.state.StateJson;
+import dev.pinfold.pins.states.StateSearch;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -23,6 +26,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -44,6 +51,7 @@ public final class Jobs implements AutoCloseable {
   private static final int RUNNING_MAX = 64;
 
   private static final int ENDED_MAX = 200;
+  private static final int PAGE_WAIT_SECONDS = 5;
   private static final Duration LEASE = Duration.ofSeconds(15);
   private static final Duration LOOK_EVERY = Duration.ofSeconds(5);
 
@@ -67,6 +75,10 @@ public final class Jobs implements AutoCloseable {
   private final Clock clock;
   private final String runner = UUID.randomUUID().toString();
   private final Lease<Lease.Plain> lease;
+
+  /// Held while a page runs.
+  private final Lock pages = new ReentrantLock(true);
+
   private final PeriodicTask task =
       new PeriodicTask("jobs", () -> round() ? Duration.ZERO : LOOK_EVERY, LOOK_EVERY);
 
@@ -81,7 +93,7 @@ public final class Jobs implements AutoCloseable {
   /// several.
   public PinStore.Tally count(Order.Selection selection) {
     return switch (selection) {
-      case Order.Matching matching -> services.search().count(matching.query(), COUNT_MAX);
+      case Order.Matching matching -> count(matching, matching.query());
       case Order.Chosen chosen -> new PinStore.Tally(chosen.ids().size(), true);
       case Order.Added added -> new PinStore.Tally(added.pins().size(), true);
       case Order.Failing failing -> {
@@ -93,6 +105,43 @@ public final class Jobs implements AutoCloseable {
     };
   }
 
+  private PinStore.Tally count(Order.Matching matching, RequestQuery query) {
+    return new StateSearch(services).count(query, matching.state(), COUNT_MAX);
+  }
+
+  /// Returns the number of pins that a job states, which is never more than was confirmed.
+  private PinStore.Tally plan(Order.Selection selection) {
+    PinStore.Tally tally = count(selection);
+    if (selection instanceof Order.Failing(_, Long confirmed) && confirmed != null) {
+      return new PinStore.Tally(Math.min(confirmed, tally.count()), true);
+    }
+    if (!(selection instanceof Order.Matching matching)
+        || matching.confirmed() == null
+        || tally.count() <= matching.confirmed()) {
+      return tally;
+    }
+    RequestQuery query = matching.query();
+    Instant after =
+        query.after() != null && query.after().isAfter(matching.asOf())
+            ? query.after()
+            : matching.asOf();
+    long older = tally.count() - count(matching, query.withTimes(after, query.before())).count();
+    if (older > matching.confirmed()) {
+      throw selectionChanged(older);
+    }
+    return new PinStore.Tally(matching.confirmed(), true);
+  }
+
+  /// Returns the rejection of an action on more pins than its caller has confirmed.
+  public static ProblemException selectionChanged(long found) {
+    return new ProblemException(
+        Problem.of(
+                Problem.Kind.CONFLICT,
+                ErrorCodes.SELECTION_CHANGED,
+                "more pins are selected than were confirmed; count them again and retry")
+            .with("total", found));
+  }
+
   /// Records a job that depends on no token.
   public Job begin(Order order, Job.Origin origin) {
     return begin(order, origin, null);
@@ -101,9 +150,9 @@ public final class Jobs implements AutoCloseable {
   /// Puts a job on record.
   ///
   /// @param token the hash of the stored token that starts it; null for other credentials
-  /// @throws ProblemException `too_many_jobs`, `too_many_owners`
+  /// @throws ProblemException `selection_changed`, `too_many_jobs`, `too_many_owners`
   public Job begin(Order order, Job.Origin origin, @Nullable String token) {
-    PinStore.Tally tally = count(order.selection());
+    PinStore.Tally tally = plan(order.selection());
     Instant now = clock.instant();
     String id = "%012x%.8s".formatted(now.toEpochMilli(), UUID.randomUUID());
     Job job =
@@ -173,15 +222,53 @@ public final class Jobs implements AutoCloseable {
 
   /// Stops a job after the current page. Completed changes are not rolled back.
   public Job stop(Job job) {
-    return update(job, now -> now.ended(Job.State.STOPPED, null, clock.instant()));
+    // The result should include the running page, but a stalled one must not prevent the stop.
+    boolean between = awaitPage();
+    try {
+      return update(job, now -> now.ended(Job.State.STOPPED, null, clock.instant()));
+    } finally {
+      if (between) {
+        pages.unlock();
+      }
+    }
+  }
+
+  private boolean awaitPage() {
+    try {
+      return pages.tryLock(PAGE_WAIT_SECONDS, TimeUnit.SECONDS);
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+      return false;
+    }
   }
 
   private Job update(Job job, UnaryOperator<Job> change) {
+    AtomicReference<Job> before = new AtomicReference<>(job);
     Job changed =
-        Objects.requireNonNullElse(
-            JOBS.update(registry, job.id(), old -> old == null ? null : change.apply(old)), job);
-    if (!changed.isRunning()) {
-      removeOrder(job);
+        JOBS.update(
+            registry,
+            job.id(),
+            old -> {
+              if (old == null) {
+                return null;
+              }
+              before.set(old);
+              return change.apply(old);
+            });
+    if (changed == null || changed.isRunning()) {
+      return Objects.requireNonNullElse(changed, job);
+    }
+    removeOrder(job);
+    if (!changed.equals(before.get())) {
+      Job.Origin origin = job.origin();
+      services
+          .audit()
+          .add(
+              AuditEvent.Kind.JOB_ENDED,
+              origin.caller(),
+              "job:" + job.id(),
+              origin.owner() == 0 ? null : origin.caller(),
+              changed.outcome());
     }
     return changed;
   }
@@ -207,9 +294,19 @@ public final class Jobs implements AutoCloseable {
       more |=
           !task.isStopped()
               && lease.claim() != Lease.Claim.DENIED
-              && PeriodicTask.attempt("the job " + job.id(), () -> step(job));
+              && PeriodicTask.attempt("the job " + job.id(), () -> stepUnlessStopped(job));
     }
     return more;
+  }
+
+  private boolean stepUnlessStopped(Job listed) {
+    pages.lock();
+    try {
+      Job job = JOBS.get(registry, listed.id());
+      return job != null && job.isRunning() && step(job);
+    } finally {
+      pages.unlock();
+    }
   }
 
   private boolean step(Job job) {

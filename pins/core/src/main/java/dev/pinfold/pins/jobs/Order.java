@@ -1,11 +1,13 @@
 package dev.pinfold.pins.jobs;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.RequestId;
 import dev.pinfold.pins.RequestQuery;
 import dev.pinfold.pins.service.SpecEdit;
+import dev.pinfold.pins.states.RequestState;
 import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +30,19 @@ public record Order(Action action, Selection selection, SpecEdit edit) {
   /// Requests that match a query.
   ///
   /// @param asOf when they were counted: those that were made later are skipped
-  public record Matching(RequestQuery query, Instant asOf) implements Selection {}
+  /// @param state a further condition, or null
+  /// @param confirmed the most requests to act on; null for no limit
+  public record Matching(
+      RequestQuery query,
+      Instant asOf,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable RequestState state,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Long confirmed)
+      implements Selection {
+
+    public Matching(RequestQuery query, Instant asOf) {
+      this(query, asOf, null, null);
+    }
+  }
 
   /// Requests by their ids.
   public record Chosen(List<RequestId> ids) implements Selection {}
@@ -42,5 +56,8 @@ public record Order(Action action, Selection selection, SpecEdit edit) {
   /// Pins with a placement whose last attempt has failed.
   ///
   /// @param peer null for any
-  public record Failing(@Nullable String peer) implements Selection {}
+  /// @param confirmed the most pins to retry; null for no limit
+  public record Failing(
+      @Nullable String peer, @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Long confirmed)
+      implements Selection {}
 }

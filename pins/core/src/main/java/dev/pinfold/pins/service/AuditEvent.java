@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param kind the name of a [Kind], or an unknown name that a later version stored
 /// @param caller the name of the token or user, never a secret; `configuration` for a configuration
-///     change that a server detected
+///   change that a server detected
 /// @param requestId the request id from the response and the log, or `start`
 /// @param owner the affected owner, or null
 /// @param details a description of the change; may be empty
@@ -41,6 +41,7 @@ public record AuditEvent(
     CLUSTER_CHANGED,
     JOB_BEGUN,
     JOB_STOPPED,
+    JOB_ENDED,
     FEED_CHANGED;
 
     /// The name in stored data and on the wire; never changed.

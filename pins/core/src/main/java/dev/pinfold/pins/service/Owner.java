@@ -73,4 +73,8 @@ public record Owner(
             "largest_upload",
             Collections.max(uploads, Comparator.comparingLong(Reservations.Entry::bytes)).id());
   }
+
+  public Owner with(Quota limits, boolean isSuspended) {
+    return new Owner(number, name, limits, isSuspended, leaving, created);
+  }
 }

@@ -16,6 +16,7 @@ import java.time.Clock;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -215,21 +216,35 @@ public final class Owners {
   }
 
   /// Changes the quota of an owner, and whether it is suspended.
-  public synchronized Owner change(String name, Quota quota, boolean suspended) {
-    Owner owner = require(name);
-    return put(new Owner(owner.number(), name, quota, suspended, owner.leaving(), owner.created()));
+  public Owner change(String name, Quota quota, boolean suspended) {
+    return change(name, owner -> owner.with(quota, suspended));
   }
 
-  private Owner put(Owner changed) {
-    OWNERS.update(registry, changed.name(), _ -> Stored.of(changed));
-    cache.changed(List.of(subject(changed.name())));
-    return changed;
+  /// Edits the stored owner, because the cached one may lack another server's change.
+  ///
+  /// @param edit may run more than once
+  public synchronized Owner change(String name, UnaryOperator<Owner> edit) {
+    require(name);
+    try {
+      Stored changed =
+          OWNERS.update(
+              registry, name, old -> old == null ? null : Stored.of(edit.apply(old.named(name))));
+      if (changed == null) {
+        throw notFound(name);
+      }
+      return changed.named(name);
+    } finally {
+      cache.changed(List.of(subject(name)));
+    }
   }
 
   /// Marks an owner as being removed, which invalidates its tokens.
   synchronized void leave(String name) {
-    Owner owner = require(name);
-    put(new Owner(owner.number(), name, owner.quota(), owner.suspended(), true, owner.created()));
+    change(
+        name,
+        owner ->
+            new Owner(
+                owner.number(), name, owner.quota(), owner.suspended(), true, owner.created()));
   }
 
   /// Removes an owner without requests, and its tokens.

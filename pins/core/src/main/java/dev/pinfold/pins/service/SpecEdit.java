@@ -30,8 +30,25 @@ public record SpecEdit(
   public static final SpecEdit NONE =
       new SpecEdit(null, null, false, null, null, null, List.of(), List.of(), Map.of(), List.of());
 
-  /// Factors as a spec has them.
-  public record Replication(int min, int max) {}
+  /// Replication factors, of which one may be [#UNCHANGED].
+  public record Replication(int min, int max) {
+
+    /// Keeps a request's factor. It is not a valid factor, so release 1.0.0 rejects such an edit.
+    public static final int UNCHANGED = -2;
+
+    /// A factor that the spec lacks takes the value of the other, and -1 applies to both.
+    public Replication of(PinSpec spec) {
+      return new Replication(
+          factor(min, max, spec.replicationMin()), factor(max, min, spec.replicationMax()));
+    }
+
+    private static int factor(int given, int other, int stored) {
+      if (given != UNCHANGED) {
+        return given;
+      }
+      return stored == 0 || other == -1 ? other : stored;
+    }
+  }
 
   public PinSpec apply(PinSpec spec) {
     Set<String> tags = new LinkedHashSet<>(spec.tags());
@@ -51,7 +68,8 @@ public record SpecEdit(
       changed.expireAt(expireAt);
     }
     if (replication != null) {
-      changed.replication(replication.min(), replication.max());
+      Replication factors = replication.of(spec);
+      changed.replication(factors.min(), factors.max());
     }
     return changed.build();
   }

@@ -116,7 +116,17 @@ public final class FleetSpace {
 
   /// Sums a size over the peers that report it. The sum saturates.
   public long total(ToLongFunction<PeerSpace> bytes) {
+    return sum(_ -> true, bytes);
+  }
+
+  /// Returns the space that pins can use now, which excludes that of the peers that are down.
+  public long freeBytes() {
+    return sum(fleet.available(), PeerSpace::freeBytes);
+  }
+
+  private long sum(Predicate<String> peers, ToLongFunction<PeerSpace> bytes) {
     return fleet.peers().get().stream()
+        .filter(peers)
         .map(fleet.spaces())
         .mapToLong(bytes)
         .reduce(0, (sum, each) -> sum + Math.clamp(each, 0, Long.MAX_VALUE - sum));
@@ -142,9 +152,8 @@ public final class FleetSpace {
         new ArrayList<>(SpaceAlerts.ofForecast(forecast(), clock.instant()));
     fleet.peers().get().stream()
         .filter(fleet.available())
-        .forEach(
-            peer ->
-                alerts.addAll(SpaceAlerts.ofPeer(peer, fleet.spaces().apply(peer), collections)));
+        .forEach(peer ->
+            alerts.addAll(SpaceAlerts.ofPeer(peer, fleet.spaces().apply(peer), collections)));
     return alerts;
   }
 }

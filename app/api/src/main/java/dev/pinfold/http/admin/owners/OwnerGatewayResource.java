@@ -4,6 +4,7 @@ import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.http.Exchange;
 import dev.pinfold.http.admin.support.Audit;
 import dev.pinfold.http.admin.support.GatewayLinks;
+import dev.pinfold.http.admin.support.IfMatch;
 import dev.pinfold.http.admin.support.Members;
 import dev.pinfold.http.admin.support.Parameters;
 import dev.pinfold.http.admin.support.PinJson;
@@ -13,6 +14,7 @@ import dev.pinfold.http.auth.Right;
 import dev.pinfold.http.error.Failure;
 import dev.pinfold.http.json.Json;
 import dev.pinfold.model.Cid;
+import dev.pinfold.model.IpfsLink;
 import dev.pinfold.pins.access.EgressRecorder;
 import dev.pinfold.pins.access.GatewayAccess;
 import dev.pinfold.pins.access.GatewayHost;
@@ -80,7 +82,13 @@ public final class OwnerGatewayResource {
     }
     GatewaySettings after =
         gateways.change(
-            owner.number(), old -> changed(old, body), services.clock().instant(), random);
+            owner.number(),
+            old -> {
+              IfMatch.of(exchange).require(IfMatch.versionOf(old));
+              return changed(old, body);
+            },
+            services.clock().instant(),
+            random);
     audit.note(
         exchange,
         AuditEvent.Kind.OWNER_CHANGED,
@@ -168,7 +176,7 @@ public final class OwnerGatewayResource {
     }
     Members body = Members.body(exchange).only("path", "expires_at", "expires_in");
     String target = body.required("path", TEXT_CHARS_MAX);
-    List<String> segments = segments(target.replaceFirst("^/ipfs/", ""));
+    List<String> segments = segments(IpfsLink.plain(target));
     if (segments.isEmpty() || hasDots(segments)) {
       throw Members.invalid("path", target, "a CID or CID/PATH without dot segments");
     }
@@ -223,13 +231,12 @@ public final class OwnerGatewayResource {
   private static void answer(Exchange exchange, GatewayLinks.@Nullable Link link) {
     exchange.setHeader("Cache-Control", "no-store");
     exchange.json(
-        Json.document(
-            json ->
-                json.beginObject()
-                    .text("url", link == null ? null : link.url())
-                    .text("path", link == null ? null : link.path())
-                    .text("expires_at", link == null ? null : PinJson.timeOrNull(link.expires()))
-                    .endObject()));
+        Json.document(json ->
+            json.beginObject()
+                .text("url", link == null ? null : link.url())
+                .text("path", link == null ? null : link.path())
+                .text("expires_at", link == null ? null : PinJson.timeOrNull(link.expires()))
+                .endObject()));
   }
 
   public void revokeLinks(Exchange exchange) {
@@ -257,19 +264,19 @@ public final class OwnerGatewayResource {
         new EgressLedger(services.registry())
             .monthBytes(owner.number(), services.clock().instant());
     exchange.json(
-        Json.document(
-            json ->
-                json.beginObject()
-                    .text("owner", owner.name())
-                    .text("host", settings.host().isEmpty() ? null : settings.host())
-                    .texts("aliases", settings.aliases())
-                    .text("site", settings.site().isEmpty() ? null : settings.site())
-                    .text("site_cid", site == null ? null : site.toString())
-                    .text("access", access(settings))
-                    .number("egress_bytes", used)
-                    .text("egress_quota", EgressWarnings.Level.of(used, settings.bytesMax()).word())
-                    .number("egress_bytes_max", settings.bytesMax())
-                    .number("egress_bytes_per_second", settings.bytesPerSecond())
-                    .endObject()));
+        Json.document(json ->
+            json.beginObject()
+                .text("owner", owner.name())
+                .number("version", IfMatch.versionOf(settings))
+                .text("host", settings.host().isEmpty() ? null : settings.host())
+                .texts("aliases", settings.aliases())
+                .text("site", settings.site().isEmpty() ? null : settings.site())
+                .text("site_cid", site == null ? null : site.toString())
+                .text("access", access(settings))
+                .number("egress_bytes", used)
+                .text("egress_quota", EgressWarnings.Level.of(used, settings.bytesMax()).word())
+                .number("egress_bytes_max", settings.bytesMax())
+                .number("egress_bytes_per_second", settings.bytesPerSecond())
+                .endObject()));
   }
 }

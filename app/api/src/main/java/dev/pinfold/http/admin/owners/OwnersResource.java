@@ -6,6 +6,7 @@ import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.http.Exchange;
 import dev.pinfold.http.admin.support.Audit;
+import dev.pinfold.http.admin.support.IfMatch;
 import dev.pinfold.http.admin.support.Members;
 import dev.pinfold.http.admin.support.Parameters;
 import dev.pinfold.http.admin.support.PinSpecJson;
@@ -15,9 +16,11 @@ import dev.pinfold.http.json.JsonWriter;
 import dev.pinfold.model.PinStatus;
 import dev.pinfold.model.Rfc3339;
 import dev.pinfold.pins.PinStore;
+import dev.pinfold.pins.RequestQuery;
 import dev.pinfold.pins.TierPolicy;
 import dev.pinfold.pins.classes.ClassRecords;
 import dev.pinfold.pins.classes.OwnerClasses;
+import dev.pinfold.pins.jobs.Jobs;
 import dev.pinfold.pins.service.AuditEvent;
 import dev.pinfold.pins.service.ByteQuotas;
 import dev.pinfold.pins.service.Departure;
@@ -115,20 +118,19 @@ public final class OwnersResource {
     List<Owner> found = owners.list(after == null ? "" : after, limit + 1);
     List<Owner> page = found.subList(0, Math.min(limit, found.size()));
     exchange.json(
-        Json.document(
-            json -> {
-              json.beginObject().beginArray("owners");
-              for (Owner owner : page) {
-                if (counts) {
-                  whole(owner, json);
-                } else {
-                  print(owner, json.beginObject()).endObject();
-                }
-              }
-              json.endArray()
-                  .text("next", found.size() > limit ? page.getLast().name() : null)
-                  .endObject();
-            }));
+        Json.document(json -> {
+          json.beginObject().beginArray("owners");
+          for (Owner owner : page) {
+            if (counts) {
+              whole(owner, json);
+            } else {
+              print(owner, json.beginObject()).endObject();
+            }
+          }
+          json.endArray()
+              .text("next", found.size() > limit ? page.getLast().name() : null)
+              .endObject();
+        }));
   }
 
   public void get(Exchange exchange) {
@@ -160,9 +162,15 @@ public final class OwnersResource {
     long bytesMax = body.number("bytes_max", -1, 0, BYTES_MAX);
     classes.check(storageClass(body), allowedClasses(body));
     TierPolicy policy = TierPolicyJson.read(body, classes.read(owner.number()).policy());
+    List<Object> others = otherSettings(owner);
     Owner changed =
         owners.change(
-            owner.name(), quota(body, owner.quota()), body.bool("suspended", owner.suspended()));
+            owner.name(),
+            stored -> {
+              IfMatch.of(exchange).require(version(stored, others));
+              return stored.with(
+                  quota(body, stored.quota()), body.bool("suspended", stored.suspended()));
+            });
     if (bytesMax >= 0) {
       byteQuotas.set(owner, bytesMax);
     }
@@ -173,6 +181,20 @@ public final class OwnersResource {
         owner.name(),
         changes(owner.quota(), hadBytes, owner.suspended(), changed, classChanges));
     return changed;
+  }
+
+  private static long version(Owner owner, List<Object> otherSettings) {
+    return IfMatch.versionOf(owner.number(), owner.quota(), owner.suspended(), otherSettings);
+  }
+
+  /// Returns the settings that are not stored in the owner's own record.
+  private List<Object> otherSettings(Owner owner) {
+    ClassRecords.Setting setting = classes.of(owner.number());
+    return List.of(
+        byteQuotas.max(owner),
+        setting.storageClass(),
+        setting.allowed(),
+        String.valueOf(setting.policy()));
   }
 
   /// Returns null if the field is absent. A JSON null clears the class, like an empty string.
@@ -234,8 +256,13 @@ public final class OwnersResource {
   // ---- removal
 
   public void remove(Exchange exchange) {
-    Parameters parameters = Parameters.of(exchange, "with-pins");
+    Parameters parameters = Parameters.of(exchange, "with-pins", "total");
     String name = exchange.path("name");
+    long confirmed = parameters.number("total", Long.MAX_VALUE, 0, Long.MAX_VALUE);
+    long found = store.count(RequestQuery.of(owners.require(name).number()), 1).count();
+    if (found > confirmed) {
+      throw Jobs.selectionChanged(found);
+    }
     Departure begun = departures.remove(name, parameters.flag("with-pins"));
     audit.note(exchange, AuditEvent.Kind.OWNER_REMOVED, name, begun.requests() + " pins");
     leaves(exchange, name);
@@ -280,6 +307,7 @@ public final class OwnersResource {
     ClassRecords.Setting setting = classes.of(owner.number());
     json.text("name", owner.name())
         .number("id", owner.number())
+        .number("version", version(owner, otherSettings(owner)))
         .number("pins_max", owner.quota().pinsMax())
         .number("bytes_max", byteQuotas.max(owner))
         .number("requests_per_second", owner.quota().requestsPerSecond())

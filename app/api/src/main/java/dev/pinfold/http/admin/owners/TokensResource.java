@@ -242,16 +242,15 @@ public final class TokensResource {
     exchange.answer(
         201,
         "application/json",
-        Json.document(
-            json ->
-                print(made.token(), creator, json.beginObject().text("token", made.text()))
-                    .endObject()));
+        Json.document(json ->
+            print(made.token(), creator, json.beginObject().text("token", made.text()))
+                .endObject()));
   }
 
   public void list(Exchange exchange) {
     Parameters.of(exchange);
     Owner owner = Scope.of(exchange, owners).owner(exchange.path("name"));
-    // This scans the tokens of all owners.
+    // Until their index is complete, this scans the tokens of all owners.
     exchange.takeTurn();
     list(exchange, tokens.of(owner.name()), derived.creators(owner.name()));
   }
@@ -263,14 +262,13 @@ public final class TokensResource {
 
   private void list(Exchange exchange, List<Token> found, Map<String, String> creators) {
     exchange.json(
-        Json.document(
-            json -> {
-              json.beginObject().beginArray("tokens");
-              for (Token token : found) {
-                print(token, creators.get(token.hash()), json.beginObject()).endObject();
-              }
-              json.endArray().endObject();
-            }));
+        Json.document(json -> {
+          json.beginObject().beginArray("tokens");
+          for (Token token : found) {
+            print(token, creators.get(token.hash()), json.beginObject()).endObject();
+          }
+          json.endArray().endObject();
+        }));
   }
 
   public void revoke(Exchange exchange) {

@@ -25,6 +25,7 @@ import dev.pinfold.http.cluster.Uploads;
 import dev.pinfold.http.json.Json;
 import dev.pinfold.http.json.JsonWriter;
 import dev.pinfold.model.Cid;
+import dev.pinfold.model.IpfsLink;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinIntent;
 import dev.pinfold.model.PinSpec;
@@ -84,36 +85,35 @@ public record DenylistResource(
     Parameters.of(exchange);
     List<Denylist.FileStatus> files = denylist.files();
     exchange.json(
-        Json.document(
-            json -> {
-              json.beginObject()
-                  .number("rules", files.stream().mapToLong(Denylist.FileStatus::rules).sum())
-                  .number("rejected", denylist.rejected())
-                  .beginArray("files");
-              for (Denylist.FileStatus file : files) {
-                json.beginObject()
-                    .text("path", file.path())
-                    .text("name", file.name())
-                    .number("rules", file.rules())
-                    .text("loaded", file.loaded() == null ? null : Rfc3339.format(file.loaded()))
-                    .text("error", file.error())
-                    .endObject();
-              }
-              json.endArray().endObject();
-            }));
+        Json.document(json -> {
+          json.beginObject()
+              .number("rules", files.stream().mapToLong(Denylist.FileStatus::rules).sum())
+              .number("rejected", denylist.rejected())
+              .beginArray("files");
+          for (Denylist.FileStatus file : files) {
+            json.beginObject()
+                .text("path", file.path())
+                .text("name", file.name())
+                .number("rules", file.rules())
+                .text("loaded", file.loaded() == null ? null : Rfc3339.format(file.loaded()))
+                .text("error", file.error())
+                .endObject();
+          }
+          json.endArray().endObject();
+        }));
   }
 
   void check(Exchange exchange) {
-    Denylist.Denial denial = denylist.find(Parameters.of(exchange, "path").required("path"));
+    Denylist.Denial denial =
+        denylist.find(IpfsLink.plain(Parameters.of(exchange, "path").required("path")));
     exchange.json(
-        Json.document(
-            json -> {
-              json.beginObject().bool("denied", denial != null);
-              if (denial != null) {
-                print(denial, json);
-              }
-              json.endObject();
-            }));
+        Json.document(json -> {
+          json.beginObject().bool("denied", denial != null);
+          if (denial != null) {
+            print(denial, json);
+          }
+          json.endObject();
+        }));
   }
 
   private static JsonWriter print(Denylist.Denial denial, JsonWriter json) {
@@ -129,14 +129,13 @@ public record DenylistResource(
     String cid = parameters.text("cid");
     Cid from = after == null ? null : Cid.parse(after);
     exchange.json(
-        Json.document(
-            json -> {
-              if (cid == null) {
-                scan(from, json);
-              } else {
-                lookUp(Cid.parse(cid), json);
-              }
-            }));
+        Json.document(json -> {
+          if (cid == null) {
+            scan(from, json);
+          } else {
+            lookUp(Cid.parse(cid), json);
+          }
+        }));
   }
 
   private void lookUp(Cid cid, JsonWriter json) {
@@ -194,13 +193,12 @@ public record DenylistResource(
         .beginArray("peers");
     Outages outages = services.peers().outages();
     pin.placements()
-        .forEach(
-            (peer, placement) ->
-                json.beginObject()
-                    .text("peer", peer)
-                    .text("status", placement.status().word())
-                    .text("error", obstacle(peer, placement, outages))
-                    .endObject());
+        .forEach((peer, placement) ->
+            json.beginObject()
+                .text("peer", peer)
+                .text("status", placement.status().word())
+                .text("error", obstacle(peer, placement, outages))
+                .endObject());
     if (uploaded) {
       json.beginObject()
           .text("peer", UPLOAD_DAEMON)
@@ -263,13 +261,12 @@ public record DenylistResource(
       onRemoval.run();
     }
     exchange.json(
-        Json.document(
-            json ->
-                json.beginObject()
-                    .number("pins", removed.size())
-                    .number("requests", removed.stream().mapToLong(Integer::longValue).sum())
-                    .texts("skipped", skipped)
-                    .endObject()));
+        Json.document(json ->
+            json.beginObject()
+                .number("pins", removed.size())
+                .number("requests", removed.stream().mapToLong(Integer::longValue).sum())
+                .texts("skipped", skipped)
+                .endObject()));
   }
 
   /// Checks a daemon's blocks, or its pins that have no placement, for its agent.
@@ -336,17 +333,16 @@ public record DenylistResource(
     public void ended(Collecting.Freed freed) {
       String error = freed.outcome().error();
       sink.item(
-          Json.document(
-              json -> {
-                json.beginObject()
-                    .text("peer", freed.peer())
-                    .number("removed", freed.outcome().removed())
-                    .text("error", error.isEmpty() ? null : error)
-                    .beginArray("containing");
-                new TreeMap<>(freed.outcome().containing())
-                    .forEach((cid, block) -> api.printContaining(cid, block, json));
-                json.endArray().endObject();
-              }));
+          Json.document(json -> {
+            json.beginObject()
+                .text("peer", freed.peer())
+                .number("removed", freed.outcome().removed())
+                .text("error", error.isEmpty() ? null : error)
+                .beginArray("containing");
+            new TreeMap<>(freed.outcome().containing())
+                .forEach((cid, block) -> api.printContaining(cid, block, json));
+            json.endArray().endObject();
+          }));
     }
 
     @Override

@@ -7,7 +7,7 @@ import dev.pinfold.http.admin.support.PinJson;
 import dev.pinfold.http.admin.support.RequestFilter;
 import dev.pinfold.http.admin.support.Scope;
 import dev.pinfold.http.exchange.PinStreams;
-import dev.pinfold.model.Cid;
+import dev.pinfold.model.IpfsLink;
 import dev.pinfold.model.RequestId;
 import dev.pinfold.pins.RequestIndex;
 import dev.pinfold.pins.RequestQuery;
@@ -47,14 +47,11 @@ record SearchResource(Services services, Feeds feeds) {
             ? services.search().list(query, limit, behind)
             : new RequestSearch.Page(found.requests(), found.next());
     PinJson pins = new PinJson(services.store(), services.peers(), services.owners());
-    exchange.json(
-        json -> {
-          json.beginObject().beginArray("pins");
-          pins.requests(page.requests(), Map.of(), json);
-          json.endArray()
-              .text("next", page.next() == null ? null : page.next().toString())
-              .endObject();
-        });
+    exchange.json(json -> {
+      json.beginObject().beginArray("pins");
+      pins.requests(page.requests(), Map.of(), json);
+      json.endArray().text("next", page.next() == null ? null : page.next().toString()).endObject();
+    });
   }
 
   private static RequestQuery with(RequestQuery query, String text) {
@@ -68,7 +65,7 @@ record SearchResource(Services services, Feeds feeds) {
     try {
       return text.length() < CID_CHARS_MIN
           ? query.withName(words)
-          : query.withCids(List.of(Cid.parse(text)));
+          : query.withCids(List.of(IpfsLink.cid(text)));
     } catch (ProblemException _) {
       return query.withName(words);
     }

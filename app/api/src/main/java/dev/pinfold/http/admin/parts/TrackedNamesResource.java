@@ -12,6 +12,7 @@ import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.http.Exchange;
 import dev.pinfold.http.Routes;
 import dev.pinfold.http.admin.support.Audit;
+import dev.pinfold.http.admin.support.IfMatch;
 import dev.pinfold.http.admin.support.Members;
 import dev.pinfold.http.admin.support.Parameters;
 import dev.pinfold.http.admin.support.PinSpecJson;
@@ -93,14 +94,13 @@ public record TrackedNamesResource(
             Objects.requireNonNullElse(parameters.text("after"), ""),
             max + 1);
     exchange.json(
-        Json.document(
-            json -> {
-              json.beginObject().beginArray("tracked_names");
-              found.stream().limit(max).forEach(name -> print(names.view(name), json));
-              json.endArray()
-                  .text("next", found.size() > max ? found.get(max - 1).id() : null)
-                  .endObject();
-            }));
+        Json.document(json -> {
+          json.beginObject().beginArray("tracked_names");
+          found.stream().limit(max).forEach(name -> print(names.view(name), json));
+          json.endArray()
+              .text("next", found.size() > max ? found.get(max - 1).id() : null)
+              .endObject();
+        }));
   }
 
   void get(Exchange exchange) {
@@ -134,7 +134,13 @@ public record TrackedNamesResource(
     TrackedName name = name(exchange);
     Scope scope = scope(exchange);
     Members body = Members.body(exchange).only("interval", "keep", "pin");
-    TrackedName changed = names.change(name, old -> edit(body, scope, old));
+    TrackedName changed =
+        names.change(
+            name,
+            old -> {
+              IfMatch.of(exchange).require(IfMatch.versionOf(old));
+              return edit(body, scope, old);
+            });
     note(exchange, CHANGED, changed, "; versions to keep: " + changed.settings().keep());
     show(exchange, 200, changed);
   }
@@ -214,6 +220,7 @@ public record TrackedNamesResource(
     String owner = services.owners().nameOf(name.owner());
     json.beginObject()
         .text("id", name.id())
+        .number("version", IfMatch.versionOf(name.settings()))
         .text("owner", owner)
         .text("path", name.path().toString())
         .text("status", status(view, services.owners().find(owner)))

@@ -15,6 +15,7 @@ import dev.pinfold.feeds.webhooks.Webhooks;
 import dev.pinfold.http.Exchange;
 import dev.pinfold.http.Routes;
 import dev.pinfold.http.admin.support.Audit;
+import dev.pinfold.http.admin.support.IfMatch;
 import dev.pinfold.http.admin.support.Members;
 import dev.pinfold.http.admin.support.Parameters;
 import dev.pinfold.http.admin.support.Scope;
@@ -60,7 +61,10 @@ public record WebhooksResource(Webhooks webhooks, Owners owners, Audit audit) {
   private static final int TEXT_CHARS_MAX = 255;
   private static final int PAGE = 100;
   private static final int PAGE_MAX = 1_000;
-  private static final String STATES = "pending, delivered or failed";
+  private static final String STATES = "pending, delivered, failed or failing";
+
+  /// Selects the messages whose last attempt has failed, whether or not they are retried.
+  private static final String FAILING = "failing";
 
   private Owner owner(Exchange exchange) {
     return Scope.of(exchange, owners).owner(exchange.path("name"));
@@ -97,12 +101,11 @@ public record WebhooksResource(Webhooks webhooks, Owners owners, Audit audit) {
 
   private void list(Exchange exchange, Webhooks.Page page) {
     exchange.json(
-        Json.document(
-            json -> {
-              json.beginObject().beginArray("webhooks");
-              page.webhooks().forEach(each -> print(each, json.beginObject()).endObject());
-              json.endArray().text("next", page.next()).endObject();
-            }));
+        Json.document(json -> {
+          json.beginObject().beginArray("webhooks");
+          page.webhooks().forEach(each -> print(each, json.beginObject()).endObject());
+          json.endArray().text("next", page.next()).endObject();
+        }));
   }
 
   void get(Exchange exchange) {
@@ -145,7 +148,14 @@ public record WebhooksResource(Webhooks webhooks, Owners owners, Audit audit) {
     Webhook webhook = webhook(writing(exchange));
     Members body = Members.body(exchange).only("url", "events", "description", "enabled");
     Boolean enabled = body.has("enabled") ? body.bool("enabled", true) : null;
-    Webhook changed = webhooks.change(webhook, old -> edit(body, old), enabled);
+    Webhook changed =
+        webhooks.change(
+            webhook,
+            old -> {
+              IfMatch.of(exchange).require(IfMatch.versionOf(old, webhook.enabled()));
+              return edit(body, old);
+            },
+            enabled);
     note(exchange, CHANGED, changed, changed.enabled() ? "; enabled" : "; disabled");
     show(exchange, changed);
   }
@@ -168,11 +178,10 @@ public record WebhooksResource(Webhooks webhooks, Owners owners, Audit audit) {
     exchange.answer(
         status,
         "application/json",
-        Json.document(
-            json ->
-                print(issued.webhook(), json.beginObject())
-                    .text("secret", issued.secret())
-                    .endObject()));
+        Json.document(json ->
+            print(issued.webhook(), json.beginObject())
+                .text("secret", issued.secret())
+                .endObject()));
   }
 
   void test(Exchange exchange) {
@@ -193,22 +202,28 @@ public record WebhooksResource(Webhooks webhooks, Owners owners, Audit audit) {
         webhooks
             .queue(webhook(exchange))
             .page(
-                message -> state == null || message.state().word().equals(state),
+                message -> state == null || isIn(state, message),
                 parameters.number("token", Long.MAX_VALUE, 0, Long.MAX_VALUE),
                 (int) parameters.number("max", PAGE, 1, PAGE_MAX));
     exchange.json(
-        Json.document(
-            json -> {
-              json.beginObject().beginArray("deliveries");
-              page.messages().forEach(message -> print(message, json));
-              json.endArray()
-                  .text("next", page.next() == null ? null : page.next().toString())
-                  .endObject();
-            }));
+        Json.document(json -> {
+          json.beginObject().beginArray("deliveries");
+          page.messages().forEach(message -> print(message, json));
+          json.endArray()
+              .text("next", page.next() == null ? null : page.next().toString())
+              .endObject();
+        }));
   }
 
   private static boolean isState(String word) {
-    return Arrays.stream(Message.State.values()).anyMatch(state -> state.word().equals(word));
+    return word.equals(FAILING)
+        || Arrays.stream(Message.State.values()).anyMatch(state -> state.word().equals(word));
+  }
+
+  private static boolean isIn(String state, Message message) {
+    return state.equals(FAILING)
+        ? message.last() != null && message.last().error() != null
+        : message.state().word().equals(state);
   }
 
   void replay(Exchange exchange) {
@@ -226,7 +241,7 @@ public record WebhooksResource(Webhooks webhooks, Owners owners, Audit audit) {
             webhook,
             message ->
                 (!body.has("id") || message.id().equals(id))
-                    && (state.isEmpty() || message.state().word().equals(state))
+                    && (state.isEmpty() || isIn(state, message))
                     && message.at() >= from);
     note(exchange, REPLAYED, webhook, "; messages: " + count);
     exchange.json(Json.document(json -> json.beginObject().number("replayed", count).endObject()));
@@ -241,6 +256,7 @@ public record WebhooksResource(Webhooks webhooks, Owners owners, Audit audit) {
   private JsonWriter print(Webhook webhook, JsonWriter json) {
     MessageQueue.Health health = webhooks.queue(webhook).head().health();
     return json.text("id", webhook.id())
+        .number("version", IfMatch.versionOf(webhook.target(), webhook.enabled()))
         .text("owner", webhook.ownerName())
         .text("url", webhook.target().url())
         .text("description", webhook.target().description())
@@ -266,6 +282,7 @@ public record WebhooksResource(Webhooks webhooks, Owners owners, Audit audit) {
         .text("timestamp", time(message.at()))
         .text("state", message.state().word())
         .number("attempts", message.attempts())
+        .number("replays", message.replays())
         .text("last_attempt", last == null ? null : time(last.at()))
         .text("next_attempt", time(message.due()))
         .name("status")

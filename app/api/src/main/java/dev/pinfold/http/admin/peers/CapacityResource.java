@@ -30,7 +30,7 @@ public record CapacityResource(Services services, Audit audit) {
     json.beginObject()
         .number("capacity_bytes", fleet.total(PeerSpace::capacityBytes))
         .number("used_bytes", fleet.total(PeerSpace::usedBytes))
-        .number("free_bytes", fleet.total(PeerSpace::freeBytes))
+        .number("free_bytes", fleet.freeBytes())
         .number("allocated_bytes", fleet.total(PeerSpace::allocatedBytes));
     FleetSpace.Forecast forecast = fleet.forecast();
     if (forecast != null) {
@@ -112,17 +112,16 @@ public record CapacityResource(Services services, Audit audit) {
         new ProtectedPins(services.store(), services.health())
             .page(PeersResource.known(exchange, services.peers()), after);
     exchange.json(
-        Json.document(
-            json -> {
-              json.beginObject().beginArray("pins");
-              for (Pin pin : page.pins()) {
-                json.beginObject()
-                    .text("cid", pin.cid().toString())
-                    .text("mode", pin.mode().word())
-                    .endObject();
-              }
-              json.endArray().text("next", page.next()).endObject();
-            }));
+        Json.document(json -> {
+          json.beginObject().beginArray("pins");
+          for (Pin pin : page.pins()) {
+            json.beginObject()
+                .text("cid", pin.cid().toString())
+                .text("mode", pin.mode().word())
+                .endObject();
+          }
+          json.endArray().text("next", page.next()).endObject();
+        }));
   }
 
   public void collect(Exchange exchange) {

@@ -77,16 +77,15 @@ public final class PeersResource {
     List<Peer> found =
         peers.after(Objects.requireNonNullElse(parameters.text("after"), ""), limit + 1);
     exchange.json(
-        Json.document(
-            json -> {
-              json.beginObject().beginArray("peers");
-              found.stream().limit(limit).forEach(peer -> print(peer, json));
-              json.endArray();
-              if (found.size() > limit) {
-                json.text("next", found.get(limit - 1).id());
-              }
-              json.endObject();
-            }));
+        Json.document(json -> {
+          json.beginObject().beginArray("peers");
+          found.stream().limit(limit).forEach(peer -> print(peer, json));
+          json.endArray();
+          if (found.size() > limit) {
+            json.text("next", found.get(limit - 1).id());
+          }
+          json.endObject();
+        }));
   }
 
   public void get(Exchange exchange) {
@@ -127,7 +126,13 @@ public final class PeersResource {
       throw notFound(id);
     }
     reconciler.triggers().removed(id);
-    audit.note(exchange, AuditEvent.Kind.PEER_REMOVED, null, id);
+    audit.note(
+        exchange,
+        AuditEvent.Kind.PEER_REMOVED,
+        null,
+        removed == null || removed.name().isEmpty() || removed.name().equals(id)
+            ? id
+            : id + " (" + removed.name() + ")");
     exchange.empty(204);
   }
 

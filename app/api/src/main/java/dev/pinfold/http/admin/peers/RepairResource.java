@@ -43,12 +43,11 @@ public record RepairResource(Services services, Audit audit) {
     services.peers().refresh();
     PeersResource.known(exchange, services.peers());
     exchange.json(
-        Json.document(
-            json -> {
-              json.beginObject().text("peer", id);
-              printMode(id, services.peers(), reconciler().modes(), json);
-              json.endObject();
-            }));
+        Json.document(json -> {
+          json.beginObject().text("peer", id);
+          printMode(id, services.peers(), reconciler().modes(), json);
+          json.endObject();
+        }));
   }
 
   public void setMode(Exchange exchange) {
@@ -119,6 +118,7 @@ public record RepairResource(Services services, Audit audit) {
           .text("message", obstacle.reason().message())
           .number("pins", obstacle.pins())
           .text("example", obstacle.example())
+          .text("example_cid", obstacle.example().split(" ", 2)[0])
           .endObject();
     }
     json.endArray();
@@ -151,39 +151,40 @@ public record RepairResource(Services services, Audit audit) {
       unavailable.addAll(services.reconciler().modes().unreplicatedUploads(ids));
     }
     exchange.json(
-        Json.document(
-            json -> {
-              json.beginObject()
-                  .number("unavailable", unavailable.size())
-                  .number("under_replicated", impact.underReplicated())
-                  .texts("cids", unavailable.stream().map(Cid::toString).toList());
-              if (impact.next() != null) {
-                json.text("next", impact.next());
-              }
-              json.endObject();
-            }));
+        Json.document(json -> {
+          json.beginObject()
+              .number("unavailable", unavailable.size())
+              .number("under_replicated", impact.underReplicated())
+              .texts("cids", unavailable.stream().map(Cid::toString).toList());
+          if (impact.next() != null) {
+            json.text("next", impact.next());
+          }
+          json.endObject();
+        }));
   }
 
   public void status(Exchange exchange) {
     Parameters.of(exchange);
     Reconciler.Status status = reconciler().status();
     exchange.json(
-        Json.document(
-            json -> {
-              json.beginObject()
-                  .bool("suspended", !status.suspended().isEmpty())
-                  .texts("peers_down", status.suspended())
-                  .number("sweeps", status.sweeps())
-                  .number("transfers", status.transfers())
-                  .number("transfer_bytes", status.transferBytes());
-              print(status.obstacles(), json);
-              json.beginObject("limits")
-                  .number("transfers", status.limits().transfers())
-                  .number("bytes", status.limits().bytes())
-                  .number("suspend_percent", status.limits().suspendPercent())
-                  .endObject()
-                  .endObject();
-            }));
+        Json.document(json -> {
+          json.beginObject()
+              .bool("suspended", !status.suspended().isEmpty())
+              .texts("peers_down", status.suspended())
+              .texts(
+                  "peers_unavailable",
+                  services.peers().outages().reasons().keySet().stream().sorted().toList())
+              .number("sweeps", status.sweeps())
+              .number("transfers", status.transfers())
+              .number("transfer_bytes", status.transferBytes());
+          print(status.obstacles(), json);
+          json.beginObject("limits")
+              .number("transfers", status.limits().transfers())
+              .number("bytes", status.limits().bytes())
+              .number("suspend_percent", status.limits().suspendPercent())
+              .endObject()
+              .endObject();
+        }));
   }
 
   public void resume(Exchange exchange) {

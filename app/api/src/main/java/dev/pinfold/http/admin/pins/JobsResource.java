@@ -56,7 +56,7 @@ public record JobsResource(Jobs jobs, Owners owners, EditJson edits, Audit audit
             order,
             new Job.Origin(exchange.principal().owner(), only == null ? 0 : only.number(), filter),
             exchange.principal().tokenHash());
-    note(exchange, AuditEvent.Kind.JOB_BEGUN, job);
+    note(exchange, AuditEvent.Kind.JOB_BEGUN, job, job.total() + " pins");
     exchange.answer(202, "application/json", Json.document(json -> print(job, json)));
   }
 
@@ -66,14 +66,13 @@ public record JobsResource(Jobs jobs, Owners owners, EditJson edits, Audit audit
     String cursor = parameters.text("cursor");
     List<Job> found =
         visible(exchange).filter(job -> cursor == null || job.id().compareTo(cursor) < 0).toList();
-    exchange.json(
-        json -> {
-          json.beginObject().beginArray("jobs");
-          found.stream().limit(limit).forEach(job -> print(job, json));
-          json.endArray()
-              .text("next", found.size() > limit ? found.get(limit - 1).id() : null)
-              .endObject();
-        });
+    exchange.json(json -> {
+      json.beginObject().beginArray("jobs");
+      found.stream().limit(limit).forEach(job -> print(job, json));
+      json.endArray()
+          .text("next", found.size() > limit ? found.get(limit - 1).id() : null)
+          .endObject();
+    });
   }
 
   public void get(Exchange exchange) {
@@ -85,7 +84,11 @@ public record JobsResource(Jobs jobs, Owners owners, EditJson edits, Audit audit
     Job before = find(exchange);
     Job job = jobs.stop(before);
     if (before.state() == Job.State.RUNNING && job.state() == Job.State.STOPPED) {
-      note(exchange, AuditEvent.Kind.JOB_STOPPED, job);
+      note(
+          exchange,
+          AuditEvent.Kind.JOB_STOPPED,
+          job,
+          job.progress().done() + " of " + job.total() + " pins");
     }
     exchange.json(Json.document(json -> print(job, json)));
   }
@@ -103,10 +106,9 @@ public record JobsResource(Jobs jobs, Owners owners, EditJson edits, Audit audit
         .orElseThrow(() -> Failure.of(404, ErrorCodes.JOB_NOT_FOUND, "Job not found.").raise());
   }
 
-  private void note(Exchange exchange, AuditEvent.Kind kind, Job job) {
+  private void note(Exchange exchange, AuditEvent.Kind kind, Job job, String pins) {
     Job.Origin origin = job.origin();
-    String details =
-        job.id() + ": " + job.action().word() + " " + job.total() + " pins " + origin.filter();
+    String details = job.id() + ": " + job.action().word() + " " + pins + " " + origin.filter();
     audit.note(exchange, kind, origin.owner() == 0 ? null : origin.caller(), details.strip());
   }
 
@@ -133,15 +135,19 @@ public record JobsResource(Jobs jobs, Owners owners, EditJson edits, Audit audit
         .bool("exact", job.exact())
         .number("done", progress.done())
         .number("skipped", progress.skipped())
-        .number("refused", progress.refused())
-        .beginArray("refusals");
-    for (Job.Refusal refusal : progress.refusals()) {
-      json.beginObject()
-          .text("cid", refusal.cid().toString())
-          .text("code", refusal.code())
-          .text("message", refusal.message())
-          .endObject();
-    }
-    json.endArray().endObject();
+        .number("refused", progress.refused());
+    print(progress.refusals().stream().filter(one -> !one.isSkip()), json.beginArray("refusals"));
+    print(progress.refusals().stream().filter(Job.Refusal::isSkip), json.beginArray("skips"));
+    json.endObject();
+  }
+
+  private static void print(Stream<Job.Refusal> refusals, JsonWriter json) {
+    refusals.forEach(refusal ->
+        json.beginObject()
+            .text("cid", refusal.cid().toString())
+            .text("code", refusal.code())
+            .text("message", refusal.message())
+            .endObject());
+    json.endArray();
   }
 }

@@ -17,6 +17,7 @@ import dev.pinfold.pins.service.SpecEdit;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Parses the specification of a job.
 record OrderJson(Members body, Scope scope, EditJson edits) {
@@ -55,18 +56,17 @@ record OrderJson(Members body, Scope scope, EditJson edits) {
       return new Order.Chosen(listed("requests").map(this::id).distinct().toList());
     }
     if (action == Action.RETRY && body.bool("failing", false)) {
-      beside("failing", "peer");
+      beside("failing", "peer", "total");
       scope.requireOperator("retrying the failed pins of all owners");
       return new Order.Failing(
-          body.has("peer")
-              ? PeerIdRule.check("peer", body.required("peer", WORD_CHARS_MAX))
-              : null);
+          body.has("peer") ? PeerIdRule.check("peer", body.required("peer", WORD_CHARS_MAX)) : null,
+          confirmed());
     }
     return matching();
   }
 
   private Order.Matching matching() {
-    beside("filter", "as_of");
+    beside("filter", "as_of", "total");
     Query filter = Query.parse(body.required("filter", FILTER_CHARS_MAX));
     for (String name : filter.names()) {
       // Lists ignore empty values, but here an unset script variable could remove every pin.
@@ -75,11 +75,16 @@ record OrderJson(Members body, Scope scope, EditJson edits) {
         throw Parameters.invalid(name, "", "a non-empty value, or omitting the parameter");
       }
     }
+    Parameters parameters = Parameters.of(filter, RequestFilter.parameters());
     return new Order.Matching(
-        RequestFilter.read(scope, Parameters.of(filter, RequestFilter.parameters())),
-        body.has("as_of")
-            ? Members.time(body.object().required("as_of"))
-            : edits.clock().instant());
+        RequestFilter.read(scope, parameters),
+        body.has("as_of") ? Members.time(body.object().required("as_of")) : edits.clock().instant(),
+        RequestFilter.state(parameters),
+        confirmed());
+  }
+
+  private @Nullable Long confirmed() {
+    return body.has("total") ? body.number("total", 0, 0, Long.MAX_VALUE) : null;
   }
 
   /// Rejects fields of other selection types, which the caller might expect to narrow the job.

@@ -3,6 +3,7 @@ package dev.pinfold.http.admin.pins;
 import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.http.Exchange;
+import dev.pinfold.http.admin.support.IfMatch;
 import dev.pinfold.http.admin.support.Members;
 import dev.pinfold.http.admin.support.Parameters;
 import dev.pinfold.http.admin.support.PinJson;
@@ -27,16 +28,12 @@ import dev.pinfold.pins.service.Wish;
 import dev.pinfold.pins.service.Withdrawal;
 import java.time.Clock;
 import java.util.List;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Serves one owner's versioned request for one CID.
-/// `If-Match` makes a change conditional. If the request has another version, nothing changes and
-/// the response is 412 with both versions. Version 0 means that no request exists.
+/// Serves one owner's versioned request for one CID. `If-Match` makes a change conditional. If the
+/// request has another version, nothing changes and the response is 412 with both versions. Version
+/// 0 means that no request exists.
 public final class OwnedPinsResource {
-
-  private static final Pattern VERSION = Pattern.compile("\"?([0-9]{1,18})\"?");
 
   private final PinService service;
   private final PinStore store;
@@ -87,7 +84,8 @@ public final class OwnedPinsResource {
     byte[] body = exchange.bytes();
     PinSpec spec = wishes.read(Members.optionalBody(body));
     Wish wish =
-        new Wish(cid, spec, true, operation(exchange, owner, body), expectedVersion(exchange));
+        new Wish(
+            cid, spec, true, operation(exchange, owner, body), IfMatch.of(exchange).expected());
     finish(exchange, service.want(owner, List.of(wish)).getFirst());
   }
 
@@ -99,7 +97,7 @@ public final class OwnedPinsResource {
             PinsResource.cid(exchange),
             null,
             operation(exchange, owner, exchange.bytes()),
-            expectedVersion(exchange));
+            IfMatch.of(exchange).expected());
     finish(exchange, service.release(owner, List.of(withdrawal)).getFirst());
   }
 
@@ -108,23 +106,6 @@ public final class OwnedPinsResource {
     return key == null
         ? null
         : key.operation(owner.number(), exchange.method(), exchange.rawPath(), body);
-  }
-
-  private static @Nullable Long expectedVersion(Exchange exchange) {
-    String text = exchange.header("If-Match");
-    if (text == null) {
-      return null;
-    }
-    Matcher version = VERSION.matcher(text.strip());
-    if (!version.matches()) {
-      throw Failure.of(
-              400, ErrorCodes.INVALID_IF_MATCH, "The If-Match header is not a valid version.")
-          .with("header", "If-Match")
-          .with("found", text)
-          .with("allowed", "one version, such as \"12\"; 0 if the request must not exist")
-          .raise();
-    }
-    return Long.valueOf(version.group(1));
   }
 
   private void finish(Exchange exchange, Outcome outcome) {

@@ -30,6 +30,8 @@ import dev.pinfold.pins.service.PinRecovery;
 import dev.pinfold.pins.service.RequestSearch;
 import dev.pinfold.pins.service.Scrubs;
 import dev.pinfold.pins.service.Services;
+import dev.pinfold.pins.states.RequestState;
+import dev.pinfold.pins.states.StateSearch;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
@@ -51,7 +53,7 @@ public final class PinsResource {
   private static final int REQUESTS_TOLD = 100;
 
   private final PinRecovery recovery;
-  private final RequestSearch search;
+  private final StateSearch search;
   private final PinStore store;
   private final Registry registry;
   private final AccessCounts accessCounts;
@@ -62,7 +64,7 @@ public final class PinsResource {
 
   public PinsResource(Services services) {
     this.recovery = services.recovery();
-    this.search = services.search();
+    this.search = new StateSearch(services);
     this.store = services.store();
     this.registry = services.registry();
     this.owners = services.owners();
@@ -88,7 +90,8 @@ public final class PinsResource {
             store, page.requests(), parameters.flag("errors"), parameters.flag("sizes"));
     exchange.json(json -> {
       json.beginObject().beginArray("pins");
-      pins.requests(page.requests(), details, json);
+      (parameters.flag("errors") ? pins.withStates() : pins)
+          .requests(page.requests(), details, json);
       json.endArray().text("next", page.next()).endObject();
     });
   }
@@ -96,6 +99,10 @@ public final class PinsResource {
   private RequestPage page(Scope scope, Parameters parameters, int limit) {
     String cursor = parameters.text("cursor");
     String word = parameters.text("health");
+    RequestState state = RequestFilter.state(parameters);
+    if (word != null && state != null) {
+      throw Parameters.invalid("state", state.word(), "either state or health");
+    }
     if (word != null) {
       // The cursors and the cost of this list depend on the pins of all owners.
       scope.requireOperator("the filter by health");
@@ -104,10 +111,10 @@ public final class PinsResource {
           .page(HealthFilter.parse(word), RequestFilter.read(owner, parameters), limit, cursor);
     }
     RequestQuery query = RequestFilter.read(scope, parameters);
-    if (query.owner() != RequestSearch.EVERYBODY) {
+    if (query.owner() != RequestSearch.EVERYBODY && state == null) {
       return store.requests(query, limit, cursor);
     }
-    RequestSearch.Page page = search.list(query, limit, RequestFilter.behind(cursor));
+    RequestSearch.Page page = search.list(query, state, limit, RequestFilter.behind(cursor));
     return new RequestPage(page.requests(), page.next() == null ? null : page.next().toString());
   }
 
@@ -152,7 +159,10 @@ public final class PinsResource {
   public void count(Exchange exchange) {
     Parameters parameters = Parameters.of(exchange, RequestFilter.parameters());
     Tally tally =
-        search.count(RequestFilter.read(Scope.of(exchange, owners), parameters), COUNT_MAX);
+        search.count(
+            RequestFilter.read(Scope.of(exchange, owners), parameters),
+            RequestFilter.state(parameters),
+            COUNT_MAX);
     exchange.json(PinJson.tally(tally));
   }
 
@@ -169,16 +179,17 @@ public final class PinsResource {
     Pin pin = scope.view(cid, visible);
     PinHealth judged = health.of(Objects.requireNonNull(visible));
     exchange.json(json ->
-        pins.pin(
-            pin,
-            judged,
-            // Read one by one while they are written.
-            pin.requests().stream()
-                .limit(REQUESTS_TOLD)
-                .map(ref -> store.request(ref.id()))
-                .filter(Objects::nonNull),
-            scrubs,
-            json));
+        pins.withStates()
+            .pin(
+                pin,
+                judged,
+                // Read one by one while they are written.
+                pin.requests().stream()
+                    .limit(REQUESTS_TOLD)
+                    .map(ref -> store.request(ref.id()))
+                    .filter(Objects::nonNull),
+                scrubs,
+                json));
   }
 
   /// The counts are not part of [#get], whose response may be cached until the pin changes.

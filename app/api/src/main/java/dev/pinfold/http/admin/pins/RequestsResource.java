@@ -4,6 +4,7 @@ import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.http.Exchange;
 import dev.pinfold.http.admin.owners.OwnersResource;
+import dev.pinfold.http.admin.support.IfMatch;
 import dev.pinfold.http.admin.support.Members;
 import dev.pinfold.http.admin.support.Parameters;
 import dev.pinfold.http.admin.support.PinJson;
@@ -21,6 +22,7 @@ import dev.pinfold.model.RequestId;
 import dev.pinfold.model.Tier;
 import dev.pinfold.pins.Operation;
 import dev.pinfold.pins.Outcome;
+import dev.pinfold.pins.requests.ExistingRequests;
 import dev.pinfold.pins.service.Owner;
 import dev.pinfold.pins.service.Services;
 import dev.pinfold.pins.service.SpecEdit;
@@ -36,7 +38,8 @@ public record RequestsResource(Services services, EditJson edits) {
   /// Creates the owner's keyed request, unless it already exists.
   public void add(Exchange exchange) {
     Scope scope = scope(exchange);
-    Members body = Members.body(exchange).only("owner", "cid", "change", "class", "tier");
+    Members body =
+        Members.body(exchange).only("owner", "cid", "change", "class", "tier", "unless_pinned");
     Owner owner = scope.owner(body.required("owner", OwnersResource.NAME_CHARS_MAX));
     PinSpec spec =
         PlacementNotes.naming(
@@ -56,11 +59,15 @@ public record RequestsResource(Services services, EditJson edits) {
             true,
             operation,
             0L);
+    if (body.bool("unless_pinned", false)
+        && ExistingRequests.cover(
+            services.store(), owner.number(), services.store().pin(wish.cid()), spec)) {
+      throw pinnedAlready();
+    }
     Outcome outcome = services.pins().want(owner, List.of(wish)).getFirst();
     if (outcome instanceof Outcome.Refused(Problem problem)
         && problem.code().equals(ErrorCodes.VERSION_CONFLICT)) {
-      throw Failure.of(409, ErrorCodes.PINNED_ALREADY, "The owner has already pinned this CID.")
-          .raise();
+      throw pinnedAlready();
     }
     answer(exchange, outcome);
   }
@@ -107,9 +114,15 @@ public record RequestsResource(Services services, EditJson edits) {
       if (request == null) {
         throw notFound();
       }
+      IfMatch.of(exchange).require(request.version());
       outcome = change.apply(services.owners().require(request.owner()), request, operation);
     }
     answer(exchange, outcome);
+  }
+
+  private static FailureException pinnedAlready() {
+    return Failure.of(409, ErrorCodes.PINNED_ALREADY, "The owner has already pinned this CID.")
+        .raise();
   }
 
   private static FailureException notFound() {
@@ -119,9 +132,8 @@ public record RequestsResource(Services services, EditJson edits) {
   private void answer(Exchange exchange, Outcome outcome) {
     PinRequest request = Objects.requireNonNull(outcome.orThrow().request());
     exchange.json(
-        Json.document(
-            json ->
-                new PinJson(services.store(), services.peers(), services.owners())
-                    .request(request, json)));
+        Json.document(json ->
+            new PinJson(services.store(), services.peers(), services.owners())
+                .request(request, json)));
   }
 }

@@ -11,6 +11,7 @@ import dev.pinfold.model.RequestRef;
 import dev.pinfold.pins.PinBatches;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.rules.OverQuota;
+import dev.pinfold.pins.states.RequestState;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -45,7 +46,7 @@ public record PinDetails(String error, boolean retrying, long size, Set<RequestI
             pin.cid(),
             new PinDetails(
                 explained ? failure(pin).map(Placement::error).orElse("") : "",
-                errors && isRetrying(pin),
+                errors && RequestState.isRetrying(pin),
                 sizes ? pin.size() : 0,
                 pin.requests().stream()
                     .filter(ref -> errors && ref.isRejected())
@@ -54,11 +55,6 @@ public record PinDetails(String error, boolean retrying, long size, Set<RequestI
       }
     }
     return details;
-  }
-
-  public static boolean isRetrying(Pin pin) {
-    return (pin.status() == PinStatus.QUEUED || pin.status() == PinStatus.PINNING)
-        && failure(pin).isPresent();
   }
 
   private static Optional<Placement> failure(Pin pin) {

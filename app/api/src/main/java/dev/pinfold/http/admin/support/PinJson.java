@@ -25,11 +25,13 @@ import dev.pinfold.pins.service.Outages;
 import dev.pinfold.pins.service.Owners;
 import dev.pinfold.pins.service.Peers;
 import dev.pinfold.pins.service.Scrubs;
+import dev.pinfold.pins.states.RequestState;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -41,7 +43,19 @@ public final class PinJson {
   private final Peers peers;
   private final Owners owners;
 
+  private final boolean states;
+
   public PinJson(PinStore store, Peers peers, Owners owners) {
+    this(store, peers, owners, false);
+  }
+
+  /// Returns a writer that adds each request's `state`, for which a list must read the errors.
+  public PinJson withStates() {
+    return new PinJson(store, peers, owners, true);
+  }
+
+  private PinJson(PinStore store, Peers peers, Owners owners, boolean states) {
+    this.states = states;
     this.store = store;
     this.peers = peers;
     this.owners = owners;
@@ -66,14 +80,15 @@ public final class PinJson {
         Pin pin = unavailable.get(request.cid());
         PinDetails more = details.getOrDefault(request.cid(), PinDetails.NONE);
         if (more.rejected().contains(request.id())) {
-          request(request, more.asRejected(), null, json);
+          request(request, more.asRejected(), null, false, json);
         } else if (pin == null || request.status() == PinStatus.FAILED) {
-          request(request, more, classed.get(request.cid()), json);
+          request(request, more, classed.get(request.cid()), false, json);
         } else {
           request(
               request.with(outages.status(pin)),
               more.withError(outages.reasons(pin).findFirst().orElse("")),
               null,
+              true,
               json);
         }
       }
@@ -116,7 +131,12 @@ public final class PinJson {
   }
 
   /// @param pin the pin from which to explain the state of the request's class, or null
-  private void request(PinRequest request, PinDetails details, @Nullable Pin pin, JsonWriter json) {
+  private void request(
+      PinRequest request,
+      PinDetails details,
+      @Nullable Pin pin,
+      boolean unavailable,
+      JsonWriter json) {
     PinStatus status = request.status();
     String waiting = "";
     if (pin != null && status != PinStatus.FAILED) {
@@ -132,6 +152,10 @@ public final class PinJson {
         .text("created", Rfc3339.format(request.created()))
         .number("version", request.version())
         .bool("keyed", request.keyed());
+    if (states) {
+      RequestState state = details.retrying() ? RequestState.RETRYING : RequestState.of(status);
+      json.text("state", (unavailable ? RequestState.UNAVAILABLE : state).word());
+    }
     spec(request.spec(), json);
     if (!details.error().isEmpty()) {
       json.text("error", details.error());
@@ -175,9 +199,12 @@ public final class PinJson {
       Pin pin, PinHealth health, Stream<PinRequest> requests, Scrubs scrubs, JsonWriter json) {
     Outages outages = peers.outages();
     PinStatus status = outages.status(pin);
+    RequestState state = RequestState.of(pin, outages);
+    PinDetails details = new PinDetails("", state == RequestState.RETRYING, 0, Set.of());
     json.beginObject()
         .text("cid", pin.cid().toString())
         .text("status", status.word())
+        .text("state", state.word())
         .text("health", health.word())
         .number("version", pin.version())
         .text("created", Rfc3339.format(pin.created()))
@@ -191,14 +218,13 @@ public final class PinJson {
     replicasByTier(pin, json);
     placements(pin, outages, scrubs, json);
     json.number("request_count", pin.requests().size()).beginArray("requests");
-    requests.forEach(
-        request -> {
-          if (pin.hasRejected(request.id())) {
-            request(request.with(PinStatus.FAILED), PinDetails.NONE.asRejected(), null, json);
-          } else {
-            request(request.with(status), PinDetails.NONE, pin, json);
-          }
-        });
+    requests.forEach(request -> {
+      if (pin.hasRejected(request.id())) {
+        request(request.with(PinStatus.FAILED), PinDetails.NONE.asRejected(), null, false, json);
+      } else {
+        request(request.with(status), details, pin, state == RequestState.UNAVAILABLE, json);
+      }
+    });
     json.endArray().endObject();
   }
 
@@ -209,10 +235,9 @@ public final class PinJson {
       json.number(
           tier.word(),
           pin.placements().entrySet().stream()
-              .filter(
-                  each ->
-                      each.getValue().status() == PlacementStatus.PINNED
-                          && topology.isInTier(each.getKey(), tier))
+              .filter(each ->
+                  each.getValue().status() == PlacementStatus.PINNED
+                      && topology.isInTier(each.getKey(), tier))
               .count());
     }
     json.endObject();
@@ -224,32 +249,30 @@ public final class PinJson {
         .text("cid", pin.cid().toString())
         .text("name", pin.spec().name())
         .text("status", pin.status().word())
+        .text("state", RequestState.of(pin, peers.outages()).word())
         .number("matching", matching.size())
         .text("peer", matching.getFirst().getKey())
         .name("placement");
     placement(
-        peers.outages().placement(matching.getFirst().getKey(), matching.getFirst().getValue()),
-        null,
-        json);
+        matching.getFirst().getKey(), matching.getFirst().getValue(), peers.outages(), null, json);
     json.endObject();
   }
 
   private static void placements(Pin pin, Outages outages, Scrubs scrubs, JsonWriter json) {
     json.beginObject("placements");
     pin.placements()
-        .forEach(
-            (peer, placement) ->
-                placement(
-                    outages.placement(peer, placement),
-                    scrubs.verified(peer, placement),
-                    json.name(peer)));
+        .forEach((peer, placement) ->
+            placement(peer, placement, outages, scrubs.verified(peer, placement), json.name(peer)));
     json.endObject();
   }
 
-  private static void placement(Placement placement, @Nullable Instant verified, JsonWriter json) {
+  private static void placement(
+      String peer, Placement stored, Outages outages, @Nullable Instant verified, JsonWriter json) {
+    Placement placement = outages.placement(peer, stored);
     Instant due = placement.due();
     json.beginObject()
         .text("status", placement.status().word())
+        .bool("peer_down", outages.reason(peer) != null)
         .number("epoch", placement.epoch())
         .number("attempts", placement.attempts())
         .text("error", placement.status() == PlacementStatus.PINNING ? "" : placement.error())
@@ -268,9 +291,8 @@ public final class PinJson {
   public static void statuses(Pin pin, Outages outages, JsonWriter json) {
     json.beginObject("placements");
     pin.placements()
-        .forEach(
-            (peer, placement) ->
-                json.text(peer, outages.placement(peer, placement).status().word()));
+        .forEach((peer, placement) ->
+            json.text(peer, outages.placement(peer, placement).status().word()));
     json.endObject();
   }
 
@@ -300,12 +322,8 @@ public final class PinJson {
 
   /// Returns the response to a request for a count.
   public static byte[] tally(Tally tally) {
-    return Json.document(
-        json ->
-            json.beginObject()
-                .number("count", tally.count())
-                .bool("exact", tally.exact())
-                .endObject());
+    return Json.document(json ->
+        json.beginObject().number("count", tally.count()).bool("exact", tally.exact()).endObject());
   }
 
   public static @Nullable String timeOrNull(@Nullable Instant time) {

@@ -5,6 +5,7 @@ import dev.pinfold.http.exchange.PeerIdRule;
 import dev.pinfold.http.fields.ExtensionFields;
 import dev.pinfold.http.json.JsonValue;
 import dev.pinfold.model.Cid;
+import dev.pinfold.model.IpfsLink;
 import dev.pinfold.model.Multiaddr;
 import dev.pinfold.model.PinMode;
 import dev.pinfold.model.PinSpec;
@@ -49,7 +50,7 @@ public final class PinSpecJson {
     known.addAll(ExtensionFields.NAMES);
     known.addAll(List.of(more));
     wish.only(known.toArray(String[]::new));
-    SpecEdit.Replication factors = replication(wish);
+    SpecEdit.Replication factors = replication(wish).of(PinSpec.DEFAULT);
     PinSpec.Builder spec =
         new PinSpec.Builder()
             .name(wish.text("name", "", NAME_CHARS_MAX))
@@ -74,18 +75,20 @@ public final class PinSpecJson {
     return spec.build();
   }
 
-  /// Reads both replication factors. An omitted one takes the value of the other.
+  /// Reads the replication factors that are given.
   public static SpecEdit.Replication replication(Members wish) {
-    int min = (int) wish.number("replication_min", 0, -1, REPLICATION_MAX);
-    int max = (int) wish.number("replication_max", min, -1, REPLICATION_MAX);
-    return new SpecEdit.Replication(wish.has("replication_min") ? min : max, max);
+    boolean hasAny = wish.has("replication_min") || wish.has("replication_max");
+    int omitted = hasAny ? SpecEdit.Replication.UNCHANGED : 0;
+    return new SpecEdit.Replication(
+        (int) wish.number("replication_min", omitted, -1, REPLICATION_MAX),
+        (int) wish.number("replication_max", omitted, -1, REPLICATION_MAX));
   }
 
   /// Reads a CID field.
   public static Cid cid(Members members, String name) {
     String text = members.required(name, CID_CHARS_MAX);
     try {
-      return Cid.parse(text);
+      return IpfsLink.cid(text);
     } catch (ProblemException e) {
       throw Members.invalid(
           members.object().place() + "." + name, text, "a CID: " + e.problem().message());

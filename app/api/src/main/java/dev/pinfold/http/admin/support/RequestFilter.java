@@ -5,10 +5,12 @@ import dev.pinfold.http.fields.ExtensionFields;
 import dev.pinfold.http.fields.ExtensionFilter;
 import dev.pinfold.http.json.Json;
 import dev.pinfold.model.Cid;
+import dev.pinfold.model.IpfsLink;
 import dev.pinfold.model.PinStatus;
 import dev.pinfold.model.RequestId;
 import dev.pinfold.pins.RequestQuery;
 import dev.pinfold.pins.RequestQuery.NameMatch;
+import dev.pinfold.pins.states.RequestState;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -30,7 +32,7 @@ public final class RequestFilter {
 
   /// Returns the filter's parameter names together with a route's additional ones.
   public static String[] parameters(String... more) {
-    return parameters(List.of("owner", "status", "cid", "name", "match"), more);
+    return parameters(List.of("owner", "status", "state", "cid", "name", "match"), more);
   }
 
   /// Returns the parameter names of a search, which has `q` instead of `cid`, `name` and `match`.
@@ -64,15 +66,31 @@ public final class RequestFilter {
         .withName(name(parameters));
   }
 
+  /// Reads the parameter `state`, which a [RequestQuery] cannot express.
+  public static @Nullable RequestState state(Parameters parameters) {
+    String word = parameters.text("state");
+    if (word == null) {
+      return null;
+    }
+    if (parameters.text("status") != null) {
+      throw Parameters.invalid("state", word, "either state or status");
+    }
+    return Stream.of(RequestState.values())
+        .filter(state -> state.word().equals(word))
+        .findAny()
+        .orElseThrow(() ->
+            Parameters.invalid(
+                "state", word, "queued, pinning, retrying, pinned, unavailable or failed"));
+  }
+
   private static Set<PinStatus> statuses(Parameters parameters) {
     Set<PinStatus> statuses = EnumSet.noneOf(PinStatus.class);
     for (String word : parameters.list("status", PinStatus.values().length)) {
       statuses.add(
           PinStatus.of(word)
-              .orElseThrow(
-                  () ->
-                      Parameters.invalid(
-                          "status", word, "one or more of queued, pinning, pinned and failed")));
+              .orElseThrow(() ->
+                  Parameters.invalid(
+                      "status", word, "one or more of queued, pinning, pinned and failed")));
     }
     return statuses;
   }
@@ -95,11 +113,12 @@ public final class RequestFilter {
     }
   }
 
-  private static List<Cid> cids(Parameters parameters) {
+  /// Reads the parameter `cid`.
+  public static List<Cid> cids(Parameters parameters) {
     List<Cid> cids = new ArrayList<>();
     for (String text : parameters.list("cid", CIDS_MAX)) {
       try {
-        cids.add(Cid.parse(text));
+        cids.add(IpfsLink.cid(text));
       } catch (ProblemException e) {
         throw Parameters.invalid("cid", text, "a CID: " + e.problem().message());
       }
@@ -151,9 +170,7 @@ public final class RequestFilter {
     return cursor == null
         ? null
         : RequestId.parse(cursor)
-            .orElseThrow(
-                () ->
-                    Parameters.invalid(
-                        "cursor", cursor, "the \"next\" value of the previous page"));
+            .orElseThrow(() ->
+                Parameters.invalid("cursor", cursor, "the \"next\" value of the previous page"));
   }
 }

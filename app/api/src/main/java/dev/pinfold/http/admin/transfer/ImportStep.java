@@ -11,14 +11,13 @@ import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinMode;
 import dev.pinfold.model.PinRequest;
-import dev.pinfold.model.PinSpec;
-import dev.pinfold.model.PinType;
 import dev.pinfold.model.RequestRef;
 import dev.pinfold.pins.Outcome;
 import dev.pinfold.pins.PinBatches;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.background.StoreFailures;
+import dev.pinfold.pins.requests.ExistingRequests;
 import dev.pinfold.pins.requests.PinImport;
 import dev.pinfold.pins.service.AdmissionPreview;
 import dev.pinfold.pins.service.Owner;
@@ -31,10 +30,8 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Objects;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Applies the entries of an import to the store, one batch at a time. Thread-safe.
@@ -149,7 +146,9 @@ final class ImportStep {
     for (int i = 0; i < results.length; i++) {
       Pin pin = pins.get(i);
       switch (entries.get(i)) {
-        case Wish wish when isRequestedOtherwise(whose, pin, wish.pin().spec()) ->
+        case Wish wish
+            when whose != null
+                && ExistingRequests.cover(store, whose.number(), pin, wish.pin().spec()) ->
             results[i] = Result.of(Effect.UNCHANGED);
         case Wish wish ->
             (wish.form().knowsPeers() || !wish.pin().allocations().isEmpty() ? restored : wanted)
@@ -315,24 +314,6 @@ final class ImportStep {
       present.add(ref == null ? null : store.request(ref.id()));
     }
     return present;
-  }
-
-  /// Returns whether a request that is not keyed, such as one of the Pinning Service API, already
-  /// keeps all of an entry's content for at least as long.
-  private boolean isRequestedOtherwise(@Nullable Owner whose, @Nullable Pin pin, PinSpec entry) {
-    if (whose == null
-        || pin == null
-        || entry.type() != PinType.DATA
-        || OwnedPinsResource.keyed(pin, whose) != null) {
-      return false;
-    }
-    Instant end = entry.expireAt();
-    return pin.requests().stream()
-        .filter(ref -> ref.owner() == whose.number() && ref.isActive())
-        .filter(ref -> ref.mode() == PinMode.RECURSIVE || entry.mode() == PinMode.DIRECT)
-        .flatMap(ref -> Stream.ofNullable(store.request(ref.id())))
-        .map(request -> Objects.requireNonNullElse(request.spec().expireAt(), Instant.MAX))
-        .anyMatch(until -> !until.isBefore(Objects.requireNonNullElse(end, Instant.MAX)));
   }
 
   /// The pin, unless it has expired.
