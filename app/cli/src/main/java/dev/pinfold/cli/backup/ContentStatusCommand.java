@@ -7,6 +7,7 @@ import dev.pinfold.cli.client.ClientCommand;
 import dev.pinfold.cli.command.ExitCode;
 import dev.pinfold.cli.command.Output;
 import dev.pinfold.cli.command.SizeText;
+import dev.pinfold.model.IpfsLink;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -34,7 +35,7 @@ final class ContentStatusCommand extends ClientCommand {
 
   @Override
   protected ExitCode run() {
-    boolean healthy = cid == null ? showBackup() : showPin(cid);
+    boolean healthy = cid == null ? showBackup() : showPin(IpfsLink.cid(cid).toString());
     return healthy ? ExitCode.DONE : ExitCode.NOT_FOUND;
   }
 

@@ -94,6 +94,11 @@ public final class CommonOptions {
     return Input.open(name, charset, standard, interruption());
   }
 
+  /// Returns the unchanged bytes of standard input.
+  public InputStream standardInput() {
+    return new InterruptibleInput(process()::standardInput, interruption());
+  }
+
   /// Creates a usage error for arguments that parse but are invalid, alone or in combination.
   public RuntimeException usage(String message) {
     return new ParameterException(command.commandLine(), message);

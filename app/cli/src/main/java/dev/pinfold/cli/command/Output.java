@@ -108,6 +108,7 @@ public final class Output {
   /// Prints a status message to standard error. Does nothing in JSON mode.
   public void note(String text) {
     if (!isJson()) {
+      Progress.clear(err);
       err.println(PlainText.of(text));
     }
   }

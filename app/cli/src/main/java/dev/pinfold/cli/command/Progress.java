@@ -15,6 +15,7 @@ public final class Progress implements AutoCloseable {
   private static final String CLEAR_LINE = "\r\u001b[K";
 
   private static final int BAR = 16;
+  private static final String BYTES = "bytes";
 
   private final PrintWriter err;
   private final String what;
@@ -25,7 +26,7 @@ public final class Progress implements AutoCloseable {
 
   /// Starts a progress line.
   ///
-  /// @param what the unit that is counted
+  /// @param what the unit that is counted. Bytes are shown with a binary prefix
   /// @param total the total amount of work, or 0 if it is unknown
   public Progress(PrintWriter err, String what, long total) {
     this(err, what, total, Boolean.getBoolean(TERMINAL));
@@ -57,7 +58,14 @@ public final class Progress implements AutoCloseable {
     shown = now;
     double seconds = Math.max(1e-3, (now - start) / 1e9);
     StringBuilder line = new StringBuilder();
-    line.append(String.format("%,d %s, %,.0f/s", done, what, done / seconds));
+    line.append(
+        what.startsWith(BYTES)
+            ? SizeText.of(done)
+                + what.substring(BYTES.length())
+                + ", "
+                + SizeText.of((long) (done / seconds))
+                + "/s"
+            : String.format("%,d %s, %,.0f/s", done, what, done / seconds));
     if (whole > 0 && part > 0 && part <= whole) {
       long left = (long) (seconds * (whole - part) / part);
       line.append(String.format(", %d %%, %d:%02d left", 100 * part / whole, left / 60, left % 60));
@@ -67,6 +75,13 @@ public final class Progress implements AutoCloseable {
     TerminalStream.control(err, CLEAR_LINE);
     err.print(line);
     err.flush();
+  }
+
+  /// Erases a progress line, if one may be visible, so that a message can take its place.
+  static void clear(PrintWriter err) {
+    if (Boolean.getBoolean(TERMINAL)) {
+      TerminalStream.control(err, CLEAR_LINE);
+    }
   }
 
   @Override

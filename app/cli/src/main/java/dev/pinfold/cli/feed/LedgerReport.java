@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pinfold.cli.client.ApiClient;
+import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.time.LocalDate;
 import java.util.ArrayList;
@@ -21,14 +22,17 @@ import org.jspecify.annotations.Nullable;
 /// @param warning why the report may be incomplete or may still change; null if it is final
 record LedgerReport(List<String> columns, List<JsonNode> rows, @Nullable String warning) {
 
+  private static final String BILL = "bill";
   private static final String CLASSES = "classes";
   private static final String TIERS = "tiers";
 
   /// The reports that only the ledger provides.
-  static final List<String> EXCLUSIVE = List.of(CLASSES, TIERS, "egress", "daily-egress");
+  static final List<String> EXCLUSIVE = List.of(BILL, CLASSES, TIERS, "egress", "daily-egress");
 
   private static final Map<String, List<String>> COLUMNS =
       Map.of(
+          BILL,
+          List.of("owner", "owner_id", "gb_months", "egress_gb"),
           TIERS,
           List.of("owner", "owner_id", "tier", "pins", "bytes", "byte_hours", "pin_hours"),
           CLASSES,
@@ -79,6 +83,10 @@ record LedgerReport(List<String> columns, List<JsonNode> rows, @Nullable String 
                 "pin_hours",
                 row.path("pin_hours").decimalValue().setScale(3, RoundingMode.HALF_UP));
           }
+          if (question.equals(BILL)) {
+            row.put("gb_months", gigabytes(owner.path("byte_hours"), 24L * first.lengthOfMonth()));
+            row.put("egress_gb", gigabytes(owner.path("egress_bytes"), 1));
+          }
           rows.add(row);
         }
       }
@@ -89,6 +97,7 @@ record LedgerReport(List<String> columns, List<JsonNode> rows, @Nullable String 
     }
     String amount =
         switch (question) {
+          case BILL -> "gb_months";
           case "usage" -> "mean_bytes";
           case "egress" -> "egress_bytes";
           default -> "byte_hours";
@@ -96,9 +105,16 @@ record LedgerReport(List<String> columns, List<JsonNode> rows, @Nullable String 
     Comparator<JsonNode> order =
         daily
             ? Comparator.comparing(row -> row.path("day").asText())
-            : Comparator.comparing(row -> row.path(amount).bigIntegerValue().negate());
+            : Comparator.comparing(row -> row.path(amount).decimalValue().negate());
     rows.sort(order.thenComparing(row -> row.path("owner").asText()));
     return new LedgerReport(columns, rows, warning(head, first, last));
+  }
+
+  private static BigDecimal gigabytes(JsonNode bytes, long divisor) {
+    return bytes
+        .decimalValue()
+        .movePointLeft(9)
+        .divide(BigDecimal.valueOf(divisor), 6, RoundingMode.HALF_UP);
   }
 
   /// Returns the DuckDB type of each column.
@@ -111,6 +127,7 @@ record LedgerReport(List<String> columns, List<JsonNode> rows, @Nullable String 
             case "owner", "class", "tier" -> "VARCHAR";
             case "day" -> "DATE";
             case "byte_hours" -> "DECIMAL(38, 0)";
+            case "gb_months", "egress_gb" -> "DECIMAL(24, 6)";
             case "pin_hours" -> "DECIMAL(21, 3)";
             default -> "BIGINT";
           });

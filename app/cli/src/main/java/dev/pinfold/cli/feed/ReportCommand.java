@@ -62,6 +62,7 @@ import picocli.CommandLine.Parameters;
       "  classes      byte-hours per owner and storage class, from the ledger",
       "  tiers        byte-hours per owner and tier, from the ledger",
       "  daily        pins and bytes per owner at the end of each day",
+      "  bill         GB-months and GB of egress per owner, from the ledger",
       "  egress       gateway bytes and requests per owner, from the ledger",
       "  daily-egress gateway bytes and requests per owner and day, from the ledger",
       "  growth       change in pins and bytes per owner",
@@ -138,7 +139,11 @@ public final class ReportCommand extends ClientCommand {
     boolean inLedger = sql == null && from == null && LedgerReport.answers(asked);
     if (ledger && !inLedger) {
       throw common.usage(
-          "--ledger supports the reports usage, hours, daily, classes, tiers, egress and daily-egress, without --sql and --from");
+          "--ledger supports the reports usage, bill, hours, daily, classes, tiers, egress and daily-egress, without --sql and --from");
+    }
+    if ("bill".equals(asked)
+        && !YearMonth.from(days.getFirst()).equals(YearMonth.from(days.getLast()))) {
+      throw common.usage("the report bill covers one month; give --month without a range");
     }
     if (inLedger) {
       print(LedgerReport.read(server.admin(), asked, days.getFirst(), days.getLast()));

@@ -7,6 +7,8 @@ import dev.pinfold.cli.command.Output;
 import dev.pinfold.node.Server;
 import dev.pinfold.node.config.NodeConfig;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -103,8 +105,13 @@ public final class DemoCommand implements Callable<Integer> {
     try (KuboDemo demo = new KuboDemo(program, data.resolve(KUBO), common.interruption())) {
       Map<String, String> settings = node.overrides();
       settings.putIfAbsent("ipfs.add-api", demo.startDaemons().toString());
-      if (!node.read().gateway().endpoint().enabled()) {
-        settings.putIfAbsent("gateway.listen", "127.0.0.1:0");
+      if (!node.read().gateway().endpoint().enabled() && !settings.containsKey("gateway.listen")) {
+        // The console needs the gateway's address before the server starts.
+        String address = freeAddress();
+        settings.put("gateway.listen", address);
+        if (node.read().ipfs().gatewayUrl() == null) {
+          settings.put("ipfs.gateway-url", "http://" + address);
+        }
       }
       try (Server server = Server.start(NodeConfig.read(node.file(), settings), 0)) {
         int pins = demo.replicate(server, server.owners().ensure(OWNER));
@@ -112,6 +119,12 @@ public final class DemoCommand implements Callable<Integer> {
         URI site = gateway == null ? null : demo.awaitSite(server, gateway);
         serve(server, pins, demo.apis(), site, token -> demo.describe(server, token, output));
       }
+    }
+  }
+
+  private static String freeAddress() throws IOException {
+    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.ofLiteral("127.0.0.1"))) {
+      return "127.0.0.1:" + socket.getLocalPort();
     }
   }
 

@@ -16,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -95,6 +96,29 @@ class UploadTest {
     JsonNode request = server.admin().get(path).expect(200).json();
     assertEquals("report", request.path("name").asText());
     assertEquals("public", request.at("/tags/0").asText());
+    assertStandardInputExpires(host, server);
+  }
+
+  private void assertStandardInputExpires(IpfsHost host, ServerProcess server) throws Exception {
+    // The input must not be decompressed or decoded.
+    Path piped = Files.write(directory.resolve("piped"), new byte[] {0x1f, (byte) 0x8b, -1, -2, 0});
+    String cid = host.daemon().run("add", "-Q", "-n", "--cid-version=1", piped.toString()).strip();
+    Instant start = Instant.now();
+    Programs.run(
+            PinfoldCommand.of(
+                    List.of(
+                        "add",
+                        "--expire-in",
+                        "72h",
+                        "-",
+                        "--admin",
+                        server.admin().base().toString()))
+                .redirectInput(piped.toFile()))
+        .orFail();
+    JsonNode request = server.admin().get("/v1/owners/cluster/pins/" + cid).expect(200).json();
+    assertEquals("stdin", request.path("name").asText());
+    assertEquals(
+        72, Duration.between(start, Instant.parse(request.path("expire_at").asText())).toHours());
   }
 
   /// Several files, as a form sends them.

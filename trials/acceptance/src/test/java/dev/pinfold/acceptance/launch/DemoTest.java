@@ -81,6 +81,14 @@ class DemoTest {
                 .expect(200)
                 .body()
                 .contains("Pinned by Pinfold"));
+        assertEquals(
+            "http://" + site.getAuthority(),
+            Http.at(URI.create(JSON.readTree(ready).path("admin").asText()))
+                .get("/v1/uploads")
+                .expect(200)
+                .json()
+                .path("gateway_url")
+                .asText());
         result.path("daemons").forEach(api -> daemons.add(URI.create(api.asText())));
         assertReplicas(URI.create(JSON.readTree(ready).path("cluster").asText()), daemons);
         if (!killed) {

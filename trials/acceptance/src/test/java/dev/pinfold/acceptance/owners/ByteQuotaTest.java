@@ -226,6 +226,14 @@ class ByteQuotaTest {
       assertEquals(2, bill.size());
       assertTrue(
           bill.getLast().startsWith("alice,4," + stored + "," + stored + ","), bill::toString);
+      assertEquals(
+          List.of("owner,owner_id,gb_months,egress_gb", "alice"),
+          asAlice(server, "report", "bill", "--to", "-")
+              .expect(0)
+              .output()
+              .lines()
+              .map(row -> row.replaceFirst(",\\d+,0\\.\\d{6},0\\.0{6}$", ""))
+              .toList());
       Path parquet = directory.resolve("days.parquet");
       asAlice(server, "report", "daily", "--to", parquet.toString()).expect(0);
       assertEquals("PAR1", new String(Files.readAllBytes(parquet), 0, 4, UTF_8));

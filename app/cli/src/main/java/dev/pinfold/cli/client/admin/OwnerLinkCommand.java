@@ -49,6 +49,12 @@ final class OwnerLinkCommand extends ClientCommand {
     String url = link.path("url").asText(link.path("path").asText());
     common.output().thing(link, url, url);
     common.output().note("the link expires at " + link.path("expires_at").asText());
+    if (!link.hasNonNull("url")) {
+      common
+          .output()
+          .note(
+              "this is only a path, because the server does not know the gateway's address; set ipfs.gateway-url");
+    }
     return ExitCode.DONE;
   }
 }

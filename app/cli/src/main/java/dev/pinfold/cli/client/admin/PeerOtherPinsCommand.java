@@ -8,6 +8,7 @@ import dev.pinfold.cli.command.Column;
 import dev.pinfold.cli.command.ExitCode;
 import dev.pinfold.cli.command.Json;
 import dev.pinfold.cli.command.Table;
+import dev.pinfold.model.IpfsLink;
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -60,7 +61,10 @@ final class PeerOtherPinsCommand extends ClientCommand {
     List<JsonNode> results = new ArrayList<>();
     try (Table table = common.output().table(Column.whole("CID"), Column.whole("RESULT"))) {
       for (int from = 0; from < remove.size(); from += REMOVALS) {
-        List<String> cids = remove.subList(from, Math.min(remove.size(), from + REMOVALS));
+        List<String> cids =
+            remove.subList(from, Math.min(remove.size(), from + REMOVALS)).stream()
+                .map(IpfsLink::plain)
+                .toList();
         admin.lines(
             "POST",
             path,

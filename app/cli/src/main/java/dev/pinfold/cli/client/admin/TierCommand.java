@@ -1,7 +1,6 @@
 package dev.pinfold.cli.client.admin;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.pinfold.cli.client.ApiClient;
 import dev.pinfold.cli.client.ClientCommand;
 import dev.pinfold.cli.command.Column;
 import dev.pinfold.cli.command.CommandGroup;
@@ -10,6 +9,7 @@ import dev.pinfold.cli.command.JsonTable;
 import dev.pinfold.cli.command.SizeText;
 import dev.pinfold.cli.command.Subcommands;
 import dev.pinfold.cli.command.Table;
+import dev.pinfold.model.IpfsLink;
 import java.util.List;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -68,7 +68,7 @@ public final class TierCommand {
 
     @Override
     protected ExitCode run() {
-      JsonNode pin = server.admin().get("/v1/pins/" + ApiClient.segment(cid));
+      JsonNode pin = server.admin().get("/v1/pins/" + IpfsLink.cid(cid));
       JsonNode replicas = pin.path("tier_replicas");
       try (Table table =
           common

@@ -41,7 +41,8 @@ final class WebhookDeliveryCommands {
     @Option(
         names = "--state",
         paramLabel = "STATE",
-        description = "List only messages in this state: pending, delivered or failed.")
+        description =
+            "List only messages in this state: pending, delivered, failed, or failing for all whose last attempt failed.")
     @Nullable String state;
 
     @Option(
@@ -103,7 +104,8 @@ final class WebhookDeliveryCommands {
     @Option(
         names = "--state",
         paramLabel = "STATE",
-        description = "Send only messages in this state: pending, delivered or failed.")
+        description =
+            "Send only messages in this state: pending, delivered, failed, or failing for all whose last attempt failed.")
     @Nullable String state;
 
     @Option(

@@ -11,10 +11,13 @@ import dev.pinfold.cli.client.PinPaths;
 import dev.pinfold.cli.client.TusClient;
 import dev.pinfold.cli.client.WaitTimeout;
 import dev.pinfold.cli.command.ExitCode;
+import dev.pinfold.cli.command.Input;
 import dev.pinfold.cli.command.Interruption;
 import dev.pinfold.cli.command.Progress;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -51,7 +54,7 @@ public final class AddCommand extends ClientCommand {
   @Parameters(
       paramLabel = "PATH",
       arity = "1..*",
-      description = "Files or directories. Each becomes one pin.")
+      description = "Files or directories, or - for standard input. Each becomes one pin.")
   List<Path> paths = List.of();
 
   @Option(
@@ -65,6 +68,12 @@ public final class AddCommand extends ClientCommand {
       paramLabel = "NAME",
       description = "A name for the pins (default: the file name).")
   @Nullable String name;
+
+  @Option(
+      names = "--expire-in",
+      paramLabel = "DURATION",
+      description = "Remove the pins after this time, such as 72h (default: never).")
+  @Nullable String expireIn;
 
   @Mixin ClassOptions storage = new ClassOptions();
 
@@ -139,7 +148,27 @@ public final class AddCommand extends ClientCommand {
   }
 
   private JsonNode upload(ApiClient admin, Path path, Duration resuming) throws IOException {
-    String file = Objects.toString(path.toAbsolutePath().normalize().getFileName(), "root");
+    if (!path.toString().equals(Input.STANDARD)) {
+      return upload(
+          admin,
+          path,
+          Objects.toString(path.toAbsolutePath().normalize().getFileName(), "root"),
+          resuming);
+    }
+    // An upload needs its length first, and reads its content again when it resumes.
+    Path copy = Files.createTempFile("pinfold-add-", "");
+    try {
+      try (OutputStream out = Files.newOutputStream(copy)) {
+        common.standardInput().transferTo(out);
+      }
+      return upload(admin, copy, "stdin", resuming);
+    } finally {
+      Files.delete(copy);
+    }
+  }
+
+  private JsonNode upload(ApiClient admin, Path path, String file, Duration resuming)
+      throws IOException {
     UploadForm form = new UploadForm(path, file, hidden, TusClient.credential(admin));
     if (!form.skipped().isEmpty()) {
       int more = form.skipped().size() - SKIPPED_SHOWN;
@@ -157,6 +186,7 @@ public final class AddCommand extends ClientCommand {
       storage.addTo(query);
       query.put("name", name == null ? file : name);
       query.put("format", car ? "car" : "unixfs");
+      query.put("expire-in", expireIn);
       query.put("wrap", wrap);
       query.put("cid-version", cidVersion);
       if (form.length() >= RESUMABLE_BYTES_MIN && !resuming.isZero()) {

@@ -5,19 +5,13 @@ import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.cli.command.NextStep;
 import dev.pinfold.model.Cid;
+import dev.pinfold.model.IpfsLink;
 import dev.pinfold.model.Multihash;
 import java.util.function.Function;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// Parses CIDs as users paste them: in any base, as IPFS paths, or inside gateway URLs.
 final class CidText {
-
-  private static final Pattern SUBDOMAIN =
-      Pattern.compile("https?://([^./]+)\\.(ipfs|ipns)\\.[^/]+(/.*)?");
-  private static final Pattern ADDRESS =
-      Pattern.compile("(?:https?://[^/]+/|/|dweb:/+)?(ipfs|ipns|ipld)/+(.+)");
 
   private CidText() {}
 
@@ -25,21 +19,12 @@ final class CidText {
   ///
   /// @throws ProblemException `invalid_cid`
   static String pathOf(String text) {
-    String plain = text.strip().replaceFirst("^(ip[fn]s|ipld)://", "$1/");
-    Matcher subdomain = SUBDOMAIN.matcher(plain);
-    if (subdomain.matches()) {
-      String below = subdomain.group(3);
-      plain = subdomain.group(2) + "/" + subdomain.group(1) + (below == null ? "" : below);
+    String rest = IpfsLink.plain(text);
+    if (rest.startsWith("/ip")) {
+      return rest;
     }
-    Matcher address = ADDRESS.matcher(plain.replaceFirst("(?<=://.{1,2000})[?#].*", ""));
-    if (!address.matches()) {
-      return canonical(plain, text);
-    }
-    String rest = address.group(2).replaceFirst("/+$", "");
-    int slash = rest.indexOf('/');
-    if (!address.group(1).equals("ipfs")) {
-      return "/" + address.group(1) + "/" + rest;
-    }
+    // A CID in base 64 can contain slashes.
+    int slash = rest.startsWith("m") || rest.startsWith("M") ? -1 : rest.indexOf('/');
     String root = canonical(slash < 0 ? rest : rest.substring(0, slash), text);
     return slash < 0 ? root : "/ipfs/" + root + rest.substring(slash);
   }
