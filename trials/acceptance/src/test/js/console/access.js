@@ -76,6 +76,7 @@ await check('signing out is for every tab', async () => {
 await check('an owner has what is his, also at one request a second, until his token is revoked', async () => {
   await server.ask('PATCH', 'owners/bob', { requests_per_second: 1 })
   await tab.signIn(await server.token('bob'))
+  await tab.visit('import')
   await tab.sees('Page not found')
   same(await tab.page.locator('header nav a').allInnerTexts(), ['Overview', 'Pins', 'Upload', 'Tracked names', 'Jobs', 'Usage', 'Gateway', 'Connect', 'Tokens', 'Webhooks'])
   await tab.follow('Overview')

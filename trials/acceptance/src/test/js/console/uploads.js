@@ -149,7 +149,11 @@ async function reload () {
 
 await check('a chosen folder resumes after a restart without a click', async () => {
   write({ 'site/big.bin': randomBytes(8 * MIB), 'site/.hidden': 'h', 'site/a/empty': '', 'site/a.txt': 'a', 'site/a/b/C++ "и" 100%.txt': 'odd name' })
-  const seen = await stall(page, send('Choose a folder', 'site'))
+  const seen = await stall(page, async () => {
+    await send('Choose a folder', 'site')()
+    await tab.field('Upload them too').check()
+    await tab.confirm('Hidden files', 'Continue')
+  })
   await tab.sees('5 files, 8 MiB')
   await server.kill()
   cut()

@@ -100,8 +100,27 @@ const away = problem => html`
 
 let turn = 0
 
+/** The key of the session whose data this document may contain. */
+let shownKey
+
+/** Discards all that a session has left in this tab: its transfers, the address, and every module's state. */
+async function forgetSession () {
+  removeEventListener('hashchange', show)
+  removeEventListener('session', show)
+  document.body.hidden = true
+  const stopping = []
+  dispatchEvent(new CustomEvent('signout', { detail: stopping }))
+  await Promise.race([Promise.allSettled(stopping), new Promise(resolve => setTimeout(resolve, AGAIN_MS))])
+  history.replaceState(null, '', location.pathname)
+  location.reload()
+}
+
 async function show () {
   const mine = ++turn
+  if (shownKey && shownKey !== session()?.key) return forgetSession()
+  shownKey = session()?.key
+  // The suspension may have been lifted.
+  if (session()?.suspended) start()
   const { page, values } = here()
   if (!session()) {
     draw(page, t('sign.in'), signInPage())

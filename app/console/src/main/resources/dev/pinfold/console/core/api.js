@@ -26,10 +26,15 @@ export const isOperator = () => session()?.owner === null
 export const isPublicPort = () => document.documentElement.dataset.api === 'pinning'
 
 const RIGHTS = ['read', 'pin', 'administer']
-export const may = right => RIGHTS.indexOf(session()?.right) >= RIGHTS.indexOf(right)
+export const may = right => RIGHTS.indexOf(session()?.suspended ? 'read' : session()?.right) >= RIGHTS.indexOf(right)
+
+/** A token that is limited to storage classes cannot start jobs. */
+export const mayStartJobs = () => may('pin') && !session().classes?.length
 
 function remember (who) {
   if (JSON.stringify(who) === JSON.stringify(session())) return
+  // The URLs of unfinished uploads work without a session.
+  if (who?.key !== session()?.key) kept.set('uploads', [])
   kept.set('session', who)
   dispatchEvent(new Event('session'))
 }
@@ -53,8 +58,6 @@ export async function signIn (token) {
 
 export async function signOut () {
   await ask('DELETE', 'session')
-  // The URLs of unfinished uploads work without a session.
-  kept.set('uploads', [])
   remember(null)
 }
 
@@ -124,10 +127,11 @@ export async function ask (method, target, options) {
   return typeOf(answer).includes('ndjson') ? text.trim().split('\n').map(line => JSON.parse(line)) : JSON.parse(text)
 }
 
-/** Sends a modifying request, then refreshes everything on the page. */
-export async function change (method, target, json) {
+/** Sends a modifying request, then refreshes everything on the page. With a `version`, it fails if the resource has another. */
+export async function change (method, target, json, version) {
+  const headers = { 'Content-Type': 'application/json', ...(version !== undefined && { 'If-Match': `"${version}"` }) }
   try {
-    return await ask(method, target, { body: JSON.stringify(json), headers: { 'Content-Type': 'application/json' } })
+    return await ask(method, target, { body: JSON.stringify(json), headers })
   } finally {
     dispatchEvent(new Event('changed'))
   }

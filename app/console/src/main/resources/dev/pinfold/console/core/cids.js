@@ -7,7 +7,9 @@ const WHOLE = new RegExp(`^(?:${PATTERN})$`)
 const WITHIN = new RegExp(`(?<![a-zA-Z\\d])(?:${PATTERN})`, 'g')
 
 /** Extracts the CID from a bare CID, an IPFS path or a gateway URL. */
-export const bare = typed => typed.trim().replace(/^(ipfs:\/\/|\S*\/ipfs\/)(\w+)\/?$/, '$2')
+export const bare = typed => typed.trim()
+  .replace(/^https?:\/\/(\w+)\.ipfs\.[^/?#\s]+\/?([?#]\S*)?$/, '$1')
+  .replace(/^(?:ipfs:\/\/|\S*\/ipfs\/)(\w+)\/?([?#]\S*)?$/, '$1')
 
 export const isCid = typed => WHOLE.test(bare(typed))
 
@@ -19,7 +21,8 @@ const firstWord = text => text.match(/^([^\s,;]*)[\s,;]*(.*)$/s).slice(1)
  * @throws {Problem} if a name contains another CID, which would otherwise stay unpinned without notice
  */
 export const pastedPins = typed => typed.split(/\r?\n/).flatMap((line, index) => {
-  if (!line.trim()) return []
+  // A spreadsheet's empty rows have only separators.
+  if (/^[\s,;]*$/.test(line)) return []
   const cids = []
   let name = line.trim()
   do {

@@ -21,6 +21,8 @@ async function prefix (response, most) {
 
 /** One path of a pin. The server's link bills the reads to the session's owner, and is signed for that path alone if necessary. */
 export class Content {
+  #path
+
   static async open (gateway, cid, segments) {
     const link = await ask('GET', `${path`pins/${cid}/link`}?${query({ path: segments.join('/') })}`)
     if (!link.path) throw new Problem(0, { code: 'cannot_sign' })
@@ -28,6 +30,7 @@ export class Content {
   }
 
   constructor (gateway, link) {
+    this.#path = link.path
     this.gateway = gateway
     /** The address for the console's own requests. Its Content-Security-Policy allows no other gateway. */
     this.source = gateway + link.path
@@ -38,7 +41,13 @@ export class Content {
     this.root = link.path.split(/[/?]/)[2]
   }
 
-  /** Returns the headers and the first `most` bytes of a response. */
+  /** Returns whether an entry of this directory is a directory. The gateway redirects those to a path with a final slash. */
+  async hasDirectory (name) {
+    const entry = new Content(this.gateway, { path: this.#path.replace(/\/?(\?|$)/, (_, end) => `/${encodeURIComponent(name)}${end}`) })
+    return new URL((await entry.read(0, { method: 'HEAD' })).url).pathname.endsWith('/')
+  }
+
+  /** Returns the final URL, the headers and the first `most` bytes of a response. */
   async read (most, { parameters = {}, ...options } = {}) {
     const url = [this.source, query(parameters)].filter(Boolean).join('&')
     let response, bytes
@@ -49,7 +58,7 @@ export class Content {
       // Browsers do not reveal why a request to another origin has failed.
       throw new Problem(0, { code: 'gateway_unreachable', details: { URL: this.gateway } })
     }
-    if (response.ok) return { headers: response.headers, bytes }
+    if (response.ok) return { url: response.url, headers: response.headers, bytes }
     throw new Problem(response.status, { code: 'gateway_rejected', details: { HTTP: `${response.status} ${new TextDecoder().decode(bytes)}`.trim() } })
   }
 }

@@ -1,6 +1,5 @@
 import { html, render } from '../lit-html/lit-html.js'
 import { ask, change, query } from '../core/api.js'
-import { bare } from '../core/cids.js'
 import { number, t } from '../core/text.js'
 import { ago, button, card, chips, command, facts, heading, pinLink, quiet, reason, text } from '../parts/bits.js'
 import { field, form, submit, typedDialog } from '../parts/form.js'
@@ -26,8 +25,7 @@ function checkForm () {
   const result = Object.assign(document.createElement('div'), { role: 'status' })
   async function check (typed) {
     render('', result)
-    const path = typed.path.trim()
-    const verdict = await ask('GET', `denylist/check?${query({ path: path.startsWith('/') ? path : bare(path) })}`)
+    const verdict = await ask('GET', `denylist/check?${query({ path: typed.path })}`)
     render(verdict.denied ? html`<p class="notice">${t('denylist.denied')} ${rule(verdict)}</p>` : html`<p>${t('denylist.allowed')}</p>`, result)
   }
   return [form(html`<div class="filters">${field('path', t('denylist.path'), '', { required: true })}${submit(t('denylist.check'), '')}</div>`, check), result]

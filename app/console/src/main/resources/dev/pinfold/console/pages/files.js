@@ -1,12 +1,14 @@
 // Browses a pin through the gateway. Content appears only as an image, audio, video or plain text, so none of it can run.
 
 import { html, render } from '../lit-html/lit-html.js'
-import { ask, isOperator, Problem } from '../core/api.js'
+import { ask, isOperator, path as route, Problem } from '../core/api.js'
 import { Content } from '../core/gateway.js'
 import { link, sharesOrigin } from '../core/place.js'
 import { date, size, t } from '../core/text.js'
 import { cidText, resolve } from '../core/unixfs.js'
-import { button, card, cidButton, command, facts, gatewayLink, heading, quiet, short, text, trouble } from '../parts/bits.js'
+import { button, card, cidButton, command, facts, heading, quiet, short, text, trouble } from '../parts/bits.js'
+import { kindMark, loadKinds } from '../parts/kinds.js'
+import { sharing } from '../parts/sharing.js'
 import { sortable } from '../parts/table.js'
 
 const LISTING_BYTES_MAX = 4 * 2 ** 20
@@ -23,18 +25,36 @@ const breadcrumbs = (cid, segments) => html`
 /** A path cannot express these names. */
 const isReachable = name => !/^\.{0,2}$|\//.test(name)
 
-const listing = ({ entries, isComplete }, cid, segments) => html`
-  ${isComplete ? '' : html`<p class="notice">${t('files.partial', { count: entries.length })}</p>`}
-  ${sortable(entries.toSorted((a, b) => a.name < b.name ? -1 : 1).map((entry, id) => ({ ...entry, id })), [
-    [t('name'), ({ name }) => isReachable(name) ? html`<a href=${place(cid, [...segments, name])}><bdi class="clamp">${name}</bdi></a>` : text(name), 'wide', ['name', entry => entry.name]],
+/** A raw block is always a file. */
+const readKinds = (content, entries) => async cids => Object.fromEntries(await Promise.all(entries.filter(({ cid }) => cids.includes(cid)).map(async ({ cid, name }) =>
+  [cid, !cid.startsWith('bafk') && await content.hasDirectory(name) ? 'directory' : 'file'])))
+
+function listing (content, { entries, isComplete }, root, segments) {
+  const rows = entries.toSorted((a, b) => a.name < b.name ? -1 : 1).map((entry, id) => ({ ...entry, id }))
+  const element = document.createElement('div')
+  const nameCell = ({ name, cid }) => html`<div class="named">${kindMark(cidText(cid))}${isReachable(name)
+    ? html`<a href=${place(root, [...segments, name])}><bdi class="clamp">${name}</bdi></a>`
+    : text(name)}</div>`
+  function onShown (shown) {
+    const reachable = shown.filter(({ name }) => isReachable(name)).map(({ name, cid }) => ({ name, cid: cidText(cid) }))
+    loadKinds(reachable.map(({ cid }) => cid), readKinds(content, reachable), draw)
+  }
+  const draw = () => render(sortable(rows, [
+    [t('name'), nameCell, 'wide', ['name', entry => entry.name]],
     ['CID', entry => cidButton(cidText(entry.cid)), 'bare'],
     [t('size'), entry => size(entry.size), 'figure bare', ['size', entry => entry.size]]
-  ], t('files.empty'))}`
+  ], t('files.empty'), undefined, { onShown }), element)
+  draw()
+  return [isComplete ? '' : html`<p class="notice">${t('files.partial', { count: entries.length })}</p>`, element]
+}
 
 function unplayable ({ target }) {
   target.hidden = true
   target.nextElementSibling.hidden = false
 }
+
+/** An excerpt may end within a character. */
+const isText = bytes => !/[\0-\b\uFFFD]/.test(new TextDecoder().decode(bytes, { stream: true }))
 
 async function preview (content, type, length, name) {
   const fallback = html`<p class="quiet" hidden>${t('files.unplayable')}</p>`
@@ -47,8 +67,10 @@ async function preview (content, type, length, name) {
   if (type.startsWith('audio/')) {
     return html`<audio crossorigin="anonymous" controls preload="metadata" src=${content.source} @error=${unplayable}></audio>${fallback}`
   }
-  if (!length || !/^text\/|[/+](json|xml|javascript|yaml)$/.test(type)) return quiet(t('files.no_preview'))
+  if (!length || type.startsWith('image/')) return quiet(t('files.no_preview'))
   const { bytes } = await content.read(TEXT_BYTES_MAX, { headers: { Range: `bytes=0-${Math.min(length, TEXT_BYTES_MAX) - 1}` } })
+  // Media types do not tell which files are text.
+  if (!type.startsWith('text/') && !isText(bytes)) return quiet(t('files.no_preview'))
   return html`
     <pre class="source" tabindex="0" role="region" aria-label=${name}>${new TextDecoder().decode(bytes)}</pre>
     ${length > bytes.length ? quiet(t('files.excerpt', { size: size(bytes.length) })) : ''}`
@@ -75,10 +97,11 @@ async function view (cid, segments) {
   const { bytes } = await content.read(LISTING_BYTES_MAX, { parameters: { format: 'car', 'dag-scope': 'entity', 'entity-bytes': '0:0' } })
   const node = resolve(bytes, content.root, segments)
   const isDirectory = node.kind === 'directory'
+  const name = segments.at(-1) ?? (await ask('GET', route`pins/${cid}`)).requests.find(request => request.name)?.name ?? ''
   return html`
     <section class="card ${isDirectory ? 'dense' : ''}">
-      <div class="bar"><h2>${isDirectory ? t('files.count', { count: node.entries.length }) : t('files.preview')}</h2>${gatewayLink(content.url)}</div>
-      ${isDirectory ? listing(node, cid, segments) : node.kind === 'file' ? await file(content, node, segments.at(-1) ?? cid) : quiet(t('files.other'))}
+      <div class="bar"><h2>${isDirectory ? t('files.count', { count: node.entries.length }) : t('files.preview')}</h2>${sharing(content, name, isDirectory)}</div>
+      ${isDirectory ? listing(content, node, cid, segments) : node.kind === 'file' ? await file(content, node, name || cid) : quiet(t('files.other'))}
       ${content.expires ? quiet(t('files.signed', { time: date(content.expires) })) : ''}
     </section>`
 }

@@ -30,7 +30,7 @@ const resume = () => dialog(t('repair.resume'), html`<p>${t('repair.warning')}</
 const repair = state => card(t('repair'), [
   facts([
     [t('status'), badge(state.suspended ? 'suspended' : state.transfers || state.sweeps ? 'running' : 'idle')],
-    [t('repair.down'), state.suspended && state.peers_down.map(id => [peerLink(id), ' '])],
+    [t('repair.down'), state.peers_unavailable.length > 0 && state.peers_unavailable.map(id => [peerLink(id), ' '])],
     [t('repair.transfers'), `${number(state.transfers)} (${size(state.transfer_bytes)})`]
   ]),
   obstacleTable(state.obstacles)

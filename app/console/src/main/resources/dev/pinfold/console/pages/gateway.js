@@ -1,44 +1,46 @@
 // An owner's gateway settings and signed links.
 
 import { html } from '../lit-html/lit-html.js'
-import { change, isOperator, path, session } from '../core/api.js'
+import { ask, change, isOperator, path, Problem, session } from '../core/api.js'
+import { Content } from '../core/gateway.js'
 import { link } from '../core/place.js'
 import { size, t } from '../core/text.js'
 import { button, card, copyable, egressNotice, facts, heading, ownerLink, pinLink, quiet, stored, text, time } from '../parts/bits.js'
-import { dialog, field, instant, localTime, tick } from '../parts/form.js'
+import { dialog, editDialog, field, instant, localTime, tick } from '../parts/form.js'
 import { live } from '../parts/live.js'
 
 const MIB = 1024 ** 2
 const GIB = 1024 ** 3
 const HOUR_MS = 3_600_000
 
-const save = ({ owner }, values) => change('PATCH', path`owners/${owner}/gateway`, values)
+const settingsDialog = ({ owner, version }, title, content, body) => editDialog(title, content, { target: path`owners/${owner}/gateway`, version, body })
 
-const editAccess = settings => dialog(t('gateway.access'), [
+const editAccess = settings => settingsDialog(settings, t('gateway.access'), [
   settings.host ? field('site', t('gateway.site'), settings.site ?? '', { hint: t('gateway.site.hint') }) : '',
   tick('restricted', t('gateway.restrict'), settings.access === 'restricted'),
   quiet(t('gateway.secrecy'))
-], {
-  label: t('save'),
-  act: typed => save(settings, { site: typed.site, access: typed.restricted ? 'restricted' : 'public' })
-})
+], typed => ({ site: typed.site, access: typed.restricted ? 'restricted' : 'public' }))
 
 const limitField = (name, label, value) => field(name, label, value || '', { type: 'number', min: 0, step: 'any', hint: t('quota.hint') })
 
-const editLimits = settings => dialog(t('gateway.limits'), [
+const editLimits = settings => settingsDialog(settings, t('gateway.limits'), [
   field('host', t('gateway.host'), settings.host ?? ''),
   field('aliases', t('gateway.aliases'), settings.aliases.join(', '), { hint: t('gateway.aliases.hint') }),
   limitField('max', t('egress.max'), settings.egress_bytes_max / GIB),
   limitField('rate', t('egress.rate'), settings.egress_bytes_per_second / MIB)
-], {
-  label: t('save'),
-  act: typed => save(settings, {
-    host: typed.host.trim(),
-    aliases: typed.aliases.split(/[\s,]+/).filter(Boolean),
-    egress_bytes_max: Math.ceil(typed.max * GIB),
-    egress_bytes_per_second: Math.ceil(typed.rate * MIB)
-  })
-})
+], typed => ({
+  host: typed.host.trim(),
+  aliases: typed.aliases.split(/[\s,]+/).filter(Boolean),
+  egress_bytes_max: Math.ceil(typed.max * GIB),
+  egress_bytes_per_second: Math.ceil(typed.rate * MIB)
+}))
+
+/** Only the gateway can resolve a path. A link is still valid if the gateway fails for another reason. */
+async function requirePath (signed) {
+  const { gateway_url: gateway } = await ask('GET', 'uploads')
+  const problem = gateway && await new Content(gateway, signed).read(0, { method: 'HEAD' }).catch(failure => failure)
+  if (problem?.status === 404) throw new Problem(404, { code: 'no_such_path' })
+}
 
 async function createLink (owner) {
   let created
@@ -48,7 +50,9 @@ async function createLink (owner) {
   ], {
     label: t('links.sign'),
     async act (typed) {
-      created = await change('POST', path`owners/${owner}/links`, { path: typed.path.trim(), expires_at: instant(typed.expires) })
+      const signed = await change('POST', path`owners/${owner}/links`, { path: typed.path.trim(), expires_at: instant(typed.expires) })
+      await requirePath(signed)
+      created = signed
     }
   })
   if (created) await dialog(t('links'), [copyable(created.url ?? created.path), facts([[t('expires'), time(created.expires_at)]])])

@@ -1,11 +1,11 @@
 import { html } from '../lit-html/lit-html.js'
-import { isOperator, path, session } from '../core/api.js'
+import { isOperator, may, path, session } from '../core/api.js'
 import { link } from '../core/place.js'
 import { number, size, t, word } from '../core/text.js'
-import { badge, card, egressNotice, heading, next, ownerLink, peerLink, peerStatus, pinLink, quiet, reason, room, stored } from '../parts/bits.js'
+import { badge, card, egressNotice, heading, next, ownerLink, peerLink, peerRoom, peerStatus, pinLink, quiet, reason, stored } from '../parts/bits.js'
 import { live } from '../parts/live.js'
 import { plot } from '../parts/plot.js'
-import { alertList, FAILING, failures, HEALTHS, requestBadge, retryButton, retryingOf, statusTiles, tile, WAITING, workTable } from '../parts/summaries.js'
+import { alertList, FAILING, failures, HEALTHS, requestBadge, retryButton, statesOf, stateTiles, tile, WAITING, workTable } from '../parts/summaries.js'
 import { actions, table } from '../parts/table.js'
 
 const all = (page, values) => html`<a href=${link(page, values)}>${t('show.all')}</a>`
@@ -38,14 +38,14 @@ const healthCard = health => card(t('health'), 'healthy' in health
   ? html`<div class="tiles">${HEALTHS.map(one => tile(word('status', one), health[one], link('health', { health: one }), one))}</div>`
   : '', health.current ? '' : quiet(t('health.counting')))
 
-const counts = ([whole, retrying]) => html`
+const counts = ([whole, counted]) => html`
   <div class="tiles">
-    ${whole.requests ? statusTiles(whole.requests, retrying) : [
+    ${counted.states.length ? stateTiles(counted) : [
       tile(t('pins'), whole.pins, link('pins')),
       tile(t('copies.waiting'), whole.placements.pin_queued + whole.placements.pinning, link('work', { status: WAITING })),
       tile(t('copies.failed'), failures(whole.placements), link('work', { status: FAILING }), 'failed')
     ]}
-    ${tile(t('peers.alive'), whole.peers_alive, link('peers'), '', ` / ${number(whole.peers)}`)}
+    ${tile(t('peers.alive'), whole.peers_online, link('peers'), whole.peers_online < whole.peers ? 'failing' : '', ` / ${number(whole.peers)}`)}
   </div>
   ${whole.health && healthCard(whole.health)}`
 
@@ -66,12 +66,12 @@ const pinning = ({ pins }) => table(pins, [[t('pin'), pinLink, 'wide'], [t('peer
 const peers = page => table(page.peers, [
   [t('peer'), peer => peerLink(peer.id, peer.name), 'wide'],
   [t('status'), peerStatus],
-  [t('room'), ({ ipfs }) => room(ipfs.repo_bytes, ipfs.free_bytes)]
+  [t('room'), peerRoom]
 ], next(t('peers.none'), t('peer.add'), link('peers')))
 
 const ofOperator = span => html`
   ${storage()}
-  ${live(['overview', retryingOf()], counts)}
+  ${live(['overview', statesOf()], counts)}
   ${card(t('alerts'), live('alerts', alerts => alertList(alerts, 4)))}
   ${card(t('failures'), live(`placements?status=${FAILING}&limit=5`, ({ pins }) => workTable(pins, t('failures.none'))),
     all('work', { status: FAILING }))}
@@ -99,17 +99,18 @@ const allowance = (title, href, format, used, most, note) => html`
 
 const bytesAllowance = (title, href, used, most) => allowance(title, href, size, used, most, t('part.of', { part: size(used), whole: size(most) }))
 
-const account = ([owner, retrying, gateway]) => html`
+const account = ([owner, counted, gateway, { uploads }]) => html`
   ${owner.suspended ? html`<p class="notice">${t('problem.owner_suspended')}</p>` : ''}
   ${egressNotice(gateway)}
+  ${uploads.length ? next(t('upload.reserved', { size: size(uploads.reduce((sum, one) => sum + one.reserved_bytes, 0)) }), t('upload.unfinished'), link('upload')) : ''}
   ${owner.requests.total ? '' : card(t('start'), quiet(t('start.about')),
-    html`<a class="button" href=${link('connect')}>${t('connect.how')}</a><a class="button primary" href=${link('upload')}>${t('upload.files')}</a>`)}
+    html`<a class="button" href=${link('connect')}>${t('connect.how')}</a>`, may('pin') ? html`<a class="button primary" href=${link('upload')}>${t('upload.files')}</a>` : '')}
   <div class="columns">
     ${bytesAllowance(t('storage.used'), link('usage'), owner.bytes, owner.bytes_max)}
     ${allowance(t('pins'), link('pins'), number, owner.requests.total, owner.pins_max, t('quota.used', { used: owner.requests.total, most: owner.pins_max }))}
     ${bytesAllowance(t('egress.month'), link('gateway'), gateway.egress_bytes, gateway.egress_bytes_max)}
   </div>
-  <div class="tiles">${statusTiles(owner.requests, retrying)}</div>`
+  <div class="tiles">${stateTiles(counted)}</div>`
 
 function ownHealth ({ counted, exact, pins, ...counts }) {
   if (!counted) return quiet(t('health.uncounted'))
@@ -120,7 +121,7 @@ function ownHealth ({ counted, exact, pins, ...counts }) {
 }
 
 const ofOwner = name => html`
-  ${live([path`owners/${name}`, retryingOf(name), path`owners/${name}/gateway`], account, { seconds: 10 })}
+  ${live([path`owners/${name}`, statesOf(name), path`owners/${name}/gateway`, 'unfinished-uploads'], account, { seconds: 10 })}
   ${card(t('health'), live(path`owners/${name}/health`, ownHealth, { seconds: 30 }))}
   ${hers(t('failures'), 'failed', t('failures.none'))}
   ${hers(t('pinning'), 'queued,pinning', t('pinning.none'))}`

@@ -3,45 +3,38 @@ import { ask, change, path } from '../core/api.js'
 import { link } from '../core/place.js'
 import { t, word } from '../core/text.js'
 import { button, card, chips, facts, heading, ownerLink, quiet, text, time } from '../parts/bits.js'
-import { choice, dialog, field, tick, typedDialog } from '../parts/form.js'
+import { choice, dialog, editDialog, field, tick, typedDialog } from '../parts/form.js'
 import { live } from '../parts/live.js'
 import { ownerField } from '../parts/owner-field.js'
-import { retryingOf, statusTiles } from '../parts/summaries.js'
+import { statesOf, stateTiles } from '../parts/summaries.js'
 import { tokenCard } from '../parts/tokens.js'
 import { figures, quota, quotaFields } from './owners.js'
 
-const edit = owner => dialog(t('quota'), [quotaFields(owner), tick('suspended', t('owner.suspend'), owner.suspended)], {
-  label: t('save'),
-  act: typed => change('PATCH', path`owners/${owner.name}`, { ...quota(typed), suspended: Boolean(typed.suspended) })
-})
+const settingsDialog = (owner, title, content, body) => editDialog(title, content, { target: path`owners/${owner.name}`, version: owner.version, body })
+
+const edit = owner => settingsDialog(owner, t('quota'), [quotaFields(owner), tick('suspended', t('owner.suspend'), owner.suspended)],
+  typed => ({ ...quota(typed), suspended: Boolean(typed.suspended) }))
 
 async function changeClass (owner) {
   const { classes } = await ask('GET', 'classes')
   if (!classes.length && !owner.class) return dialog(t('class'), quiet(t('classes.none')))
   const names = [...new Set([...classes.map(one => one.name), owner.class].filter(Boolean))]
-  return dialog(t('class'), html`
+  return settingsDialog(owner, t('class'), html`
     ${choice('class', t('class'), owner.class, [['', t('class.none')], ...names.map(name => [name, name])])}
     ${quiet(t('class.warning'))}
     <div role="group" aria-label=${t('class.allowed')}>
       <p>${t('class.allowed')}</p>
       ${names.map(name => tick(`allow ${name}`, text(name), owner.allowed_classes?.includes(name)))}
-    </div>`, {
-    label: t('save'),
-    act: typed => change('PATCH', path`owners/${owner.name}`, { class: typed.class, allowed_classes: names.filter(name => typed[`allow ${name}`]) })
-  })
+    </div>`, typed => ({ class: typed.class, allowed_classes: names.filter(name => typed[`allow ${name}`]) }))
 }
 
 const PERIODS = ['warm_after', 'cold_after']
 
-const changeTier = owner => dialog(t('tier'), [
+const changeTier = owner => settingsDialog(owner, t('tier'), [
   choice('tier', t('tier'), owner.tier, ['', 'hot', 'warm', 'cold'].map(name => [name, word('tier', name || 'none')])),
   PERIODS.map(name => field(name, word('tier', name), owner[name] ?? '')),
   quiet(t('tier.hint'))
-], {
-  label: t('save'),
-  act: ({ tier, ...typed }) => change('PATCH', path`owners/${owner.name}`,
-    tier ? { tier, ...Object.fromEntries(PERIODS.map(name => [name, typed[name] ?? null])) } : { tier: null })
-})
+], ({ tier, ...typed }) => tier ? { tier, ...Object.fromEntries(PERIODS.map(name => [name, typed[name] ?? null])) } : { tier: null })
 
 const remove = ({ name, requests }) => typedDialog(t('owner.remove'), html`
   <p>${t('owner.warning', { count: requests.total })}</p>
@@ -51,12 +44,12 @@ const remove = ({ name, requests }) => typedDialog(t('owner.remove'), html`
   act (typed) {
     return typed.to
       ? change('POST', path`owners/${name}/hand-over`, { to: typed.to })
-      : change('DELETE', path`owners/${name}?with-pins=${requests.total > 0}`)
+      : change('DELETE', path`owners/${name}?with-pins=${requests.total > 0}&total=${requests.total}`)
   }
 })
 
-const view = ([owner, retrying]) => html`
-  <div class="tiles">${statusTiles(owner.requests, retrying, owner.name)}</div>
+const view = ([owner, counted]) => html`
+  <div class="tiles">${stateTiles(counted, owner.name)}</div>
   ${card(t('quota'), facts([
     ...figures().map(([name, figure]) => [name, figure(owner)]),
     [t('class'), [text(owner.class || t('class.none')), owner.class_changing ? quiet(t('class.changing')) : '']],
@@ -70,9 +63,9 @@ const view = ([owner, retrying]) => html`
     button(t('class.change'), () => changeClass(owner), { right: 'administer' }),
     button(t('tier.change'), () => changeTier(owner), { right: 'administer' }),
     button(t('owner.remove'), () => remove(owner), { right: 'administer' })
-  ])}`
+  ])}
+  ${owner.leaving ? '' : tokenCard(t('tokens'), owner.name)}`
 
 export default ({ name }) => html`
   ${heading(text(name), ['usage', 'gateway', 'tracking', 'webhooks', 'events'].map(page => html`<a href=${link(page, { owner: name })}>${t(page)}</a>`))}
-  ${live([path`owners/${name}`, retryingOf(name)], view, { absent: quiet(t('problem.owner_not_found')) })}
-  ${tokenCard(t('tokens'), name)}`
+  ${live([path`owners/${name}`, statesOf(name)], view, { absent: quiet(t('problem.owner_not_found')) })}`

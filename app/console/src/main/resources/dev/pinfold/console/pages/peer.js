@@ -1,9 +1,9 @@
 import { html } from '../lit-html/lit-html.js'
-import { change, path } from '../core/api.js'
+import { change, mayStartJobs, path } from '../core/api.js'
 import { go } from '../core/place.js'
 import { number, size, t } from '../core/text.js'
-import { ago, badge, button, card, chips, copyable, facts, heading, pairs, peerName, pinLink, quiet, reason, text, time } from '../parts/bits.js'
-import { modeCard } from '../parts/fleet.js'
+import { ago, badge, button, card, chips, copyable, facts, heading, isOnline, pairs, peerName, pinLink, quiet, reason, say, text, time } from '../parts/bits.js'
+import { modeCard, obstacleTable } from '../parts/fleet.js'
 import { dialog } from '../parts/form.js'
 import { propose } from '../parts/job.js'
 import { live } from '../parts/live.js'
@@ -14,7 +14,12 @@ const lastReplicas = ({ count, exact }) => exact && !count
   ? quiet(t('peer.last.none'))
   : html`<p class="notice">${exact ? t('peer.last', { count }) : t('peer.last.partial', { count })}</p>`
 
+const drainState = ({ drain }) => drain?.safe_to_remove
+  ? quiet(t('peer.drained'))
+  : html`<p class="notice">${drain ? t('peer.draining', { count: drain.replicas_left }) : t('peer.undrained')}</p>${obstacleTable(drain?.obstacles)}`
+
 const remove = id => dialog(t('peer.remove'), html`
+  ${live(path`peers/${id}/mode`, drainState, { absent: '' })}
   ${live(path`peers/${id}/last-replicas`, lastReplicas, { seconds: 30 })}
   <p>${t('peer.warning')}</p>`, {
   label: t('action.remove'),
@@ -28,7 +33,10 @@ const remove = id => dialog(t('peer.remove'), html`
 const collect = id => dialog(t('gc.now'), html`<p>${t('gc.warning')}</p>`, {
   label: t('gc.now'),
   kind: 'danger',
-  act: () => change('POST', path`peers/${id}/gc`)
+  async act () {
+    await change('POST', path`peers/${id}/gc`)
+    say(t('gc.requested'))
+  }
 })
 
 const view = peer => card(text(peerName(peer.id, peer.name)), facts([
@@ -42,8 +50,8 @@ const view = peer => card(text(peerName(peer.id, peer.name)), facts([
   [t('peer.daemon'), text(peer.ipfs.version)],
   [t('peer.agent'), text(peer.agent_version)],
   [t('peer.joined'), time(peer.joined)]
-]), button(t('gc.now'), () => collect(peer.id), { right: 'administer' }),
-failures(peer.placements) ? button(t('retry.all'), () => propose({ action: 'retry', failing: true, peer: peer.id }), { right: 'pin' }) : '')
+]), isOnline(peer) ? button(t('gc.now'), () => collect(peer.id), { right: 'administer' }) : '',
+failures(peer.placements) && mayStartJobs() ? button(t('retry.all'), () => propose({ action: 'retry', failing: true, peer: peer.id }), { right: 'pin' }) : '')
 
 const poolFigures = pool => [
   [t('used'), size(pool.used_bytes)],

@@ -2,7 +2,7 @@ import { html } from '../lit-html/lit-html.js'
 import { query, session } from '../core/api.js'
 import { link } from '../core/place.js'
 import { number, t, word } from '../core/text.js'
-import { address, ago, card, command, heading, joinCommand, peerLink, peerStatus, reason, room, text } from '../parts/bits.js'
+import { address, ago, card, command, heading, joinCommand, peerLink, peerRoom, peerStatus, reason, text } from '../parts/bits.js'
 import { live } from '../parts/live.js'
 import { FAILING, failures, WAITING } from '../parts/summaries.js'
 import { PAGE, pager, table } from '../parts/table.js'
@@ -12,7 +12,7 @@ const work = (peer, status, count) => html`<a href=${link('work', { status, peer
 /** Column headings and cell renderers for a peer's status and counters. */
 export const figures = () => [
   [t('status'), peer => [peerStatus(peer), reason(peer.ipfs.error)]],
-  [t('room'), ({ ipfs }) => room(ipfs.repo_bytes, ipfs.free_bytes)],
+  [t('room'), peerRoom],
   [t('status.pinned'), peer => number(peer.placements.pinned)],
   [t('status.queued'), peer => work(peer, WAITING, peer.placements.pin_queued + peer.placements.pinning)],
   [t('failures'), peer => work(peer, FAILING, failures(peer.placements))],

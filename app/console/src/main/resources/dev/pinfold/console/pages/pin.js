@@ -1,12 +1,13 @@
 import { html } from '../lit-html/lit-html.js'
 import { repeat } from '../lit-html/directives/repeat.js'
-import { path } from '../core/api.js'
+import { path, query } from '../core/api.js'
 import { link } from '../core/place.js'
 import { number, size, t, word } from '../core/text.js'
-import { ago, badge, button, card, chips, copyable, facts, gatewayLink, heading, ownerLink, pairs, peerLink, quiet, text, time } from '../parts/bits.js'
+import { ago, badge, button, card, chips, copyable, facts, heading, ownerLink, pairs, peerLink, quiet, reason, text, time } from '../parts/bits.js'
 import { live } from '../parts/live.js'
 import { changeRequest, removeRequest } from '../parts/pin-forms.js'
-import { explanation, failingStatus, hasFailed, retryButton } from '../parts/summaries.js'
+import { sharing } from '../parts/sharing.js'
+import { explanation, hasFailed, requestBadge, retryButton } from '../parts/summaries.js'
 import { actions, PAGE, table } from '../parts/table.js'
 
 const PLACEMENTS_MAX = 200
@@ -23,6 +24,7 @@ const requestView = request => html`
     </div>
     ${facts([
       [t('owner'), ownerLink(request.owner)],
+      [t('status'), [requestBadge(request), reason(request.error)]],
       [t('created'), time(request.created)],
       [t('expires'), request.expire_at && time(request.expire_at)],
       [t('copies'), copies(request)],
@@ -39,7 +41,7 @@ const requestView = request => html`
 
 const placementTable = (cid, placements) => [table(placements.slice(0, PLACEMENTS_MAX), [
   [t('peer'), ({ id }) => peerLink(id)],
-  [t('status'), one => html`${badge(one.status === 'pin_error' && one.due ? 'retrying' : one.status)} <bdi class="reason">${explanation(one)}</bdi>`, 'wide'],
+  [t('status'), one => html`${badge(one.peer_down ? 'silent' : one.status === 'pin_error' && one.due ? 'retrying' : one.status)} <bdi class="reason">${explanation(one)}</bdi>`, 'wide'],
   [t('attempts'), ({ attempts }) => number(attempts)],
   [t('observed'), ({ observed }) => ago(observed), 'minor'],
   [t('scrub.verified'), ({ verified }) => ago(verified)],
@@ -50,15 +52,16 @@ const placementTable = (cid, placements) => [table(placements.slice(0, PLACEMENT
 function view (pin) {
   const placements = Object.entries(pin.placements).map(([id, one]) => ({ id, ...one })).sort((a, b) => hasFailed(b) - hasFailed(a))
   const failed = placements.find(hasFailed)
-  const status = placements.some(one => one.status === 'pin_error') ? failingStatus(pin.status) : pin.status
+  const rejected = pin.released && pin.requests.find(request => request.error)
+  const error = failed?.error ?? rejected?.error
   return html`
-    ${failed && html`<div class="notice bar">
-      <span><b>${t('pin.failed')}</b> ${text(failed.error)}</span>${retryButton(pin.cid, { kind: 'primary' })}
+    ${error === undefined ? '' : html`<div class="notice bar">
+      <span><b>${failed ? t('pin.failed') : t('pin.rejected')}</b> ${text(error)}</span>${retryButton(pin.cid, { kind: 'primary' })}
     </div>`}
     <section class="card">
       ${facts([
-        [t('status'), badge(pin.released ? 'unpinning' : status)],
-        [t('health'), pin.health !== 'exempt' && badge(pin.health)],
+        [t('status'), badge(pin.request_count ? pin.state : 'unpinning')],
+        [t('health'), !pin.released && pin.health !== 'exempt' && badge(pin.health)],
         [t('size'), pin.size_bytes > 0 && size(pin.size_bytes)],
         [t('mode'), !pin.released && word('mode', pin.mode)],
         [t('tiers'), chips(Object.entries(pin.tier_replicas ?? {}).filter(([, count]) => count).map(([name, count]) => `${word('tier', name)}: ${number(count)}`))],
@@ -78,13 +81,16 @@ const accessView = access => card(t('reads'), facts([
 const eventTable = ({ events }) => table(events, [
   [t('when'), event => time(event.at)],
   [t('what'), event => word('event', event.kind)],
-  [t('who'), event => ownerLink(event.owner) ?? peerLink(event.peer)],
+  [t('event.subject'), event => ownerLink(event.owner) ?? peerLink(event.peer)],
   [t('event.actor'), event => text(event.actor ?? '')],
   [t('details'), event => text(event.details || event.request || ''), 'wide']
 ])
 
+const linkActions = ([{ url, expires_at: expires }, { cid, requests }, { kinds }]) =>
+  html`<div class="bar">${sharing({ url, expires }, requests.find(request => request.name)?.name ?? '', kinds[cid] === 'directory')}</div>`
+
 export default ({ cid }) => html`
-  ${heading(t('pin'), live(path`pins/${cid}/link`, ({ url }) => url ? gatewayLink(url) : '', { seconds: 60, absent: html`` }),
+  ${heading(t('pin'), live([path`pins/${cid}/link`, path`pins/${cid}`, `root-kinds?${query({ cid })}`], linkActions, { seconds: 15, absent: html`` }),
     html`<a class="button" href=${link('files', { cid })}>${t('files.browse')}</a>`)}
   ${copyable(cid)}
   ${live(path`pins/${cid}`, view, { absent: quiet(t('problem.not_pinned')) })}

@@ -1,27 +1,26 @@
 import { html } from '../lit-html/lit-html.js'
-import { isOperator, may, query } from '../core/api.js'
+import { ask, isOperator, may, mayStartJobs, query } from '../core/api.js'
 import { bare, isCid } from '../core/cids.js'
 import { go, link } from '../core/place.js'
 import { size, t, word } from '../core/text.js'
-import { button, cidButton, heading, next, ownerLink, quiet, reason, time } from '../parts/bits.js'
+import { button, cidButton, heading, next, ownerLink, reason, time } from '../parts/bits.js'
 import { area, choice, field, form, instant, lines, localTime, pair, submit } from '../parts/form.js'
 import { pinCount, propose } from '../parts/job.js'
+import { kindMark, loadKinds } from '../parts/kinds.js'
 import { live } from '../parts/live.js'
 import { ownerField } from '../parts/owner-field.js'
 import { addPins, changeMany, priorities } from '../parts/pin-forms.js'
-import { requestBadge, retryButton, retryingOf, STATUSES } from '../parts/summaries.js'
+import { requestBadge, retryButton, STATES } from '../parts/summaries.js'
 import { actions, extent, sortable } from '../parts/table.js'
 
-/** The largest page of retrying pins. */
-const RETRYING_MAX = 100
-
 /** Converts the values of the search form to an API filter. */
-function filterOf ({ q = '', match, owner, status, priority, tags, metadata, after, before }) {
+function filterOf ({ q: typed = '', match, owner, status, priority, tags, metadata, after, before }) {
+  const q = match === 'exact' ? typed : typed.trim()
   const byCid = match === 'cid' || (!match && isCid(q))
   return query({
-    owner: owner || '*',
+    owner: owner?.trim() || '*',
     ...(byCid ? { cid: bare(q) } : { name: q, match: q && (match || 'ipartial') }),
-    status,
+    [STATES.includes(status) ? 'state' : 'status']: status,
     priority,
     tag: lines(tags),
     meta: lines(metadata).length ? JSON.stringify(Object.fromEntries(lines(metadata).map(pair))) : '',
@@ -31,7 +30,7 @@ function filterOf ({ q = '', match, owner, status, priority, tags, metadata, aft
 }
 
 function search (values) {
-  const statuses = [...new Set([...STATUSES, 'queued,pinning', values.status])].filter(Boolean)
+  const statuses = [...new Set([...STATES, 'queued,pinning', values.status])].filter(Boolean)
     .map(some => [some, some.split(',').map(status => word('status', status)).join(', ')])
   const isNarrow = ['match', 'priority', 'tags', 'metadata', 'after', 'before'].some(name => values[name])
   return form(html`
@@ -63,12 +62,14 @@ const bulk = (label, selection) => html`
   </div>`
 
 const nameCell = ({ cid, name, error }) =>
-  html`<a href=${link('pin', { cid })} title=${name}><bdi class="clamp">${name.trim() ? name : t('unnamed')}</bdi></a>${reason(error)}`
+  html`<div class="named">${kindMark(cid)}<a href=${link('pin', { cid })} title=${name}><bdi class="clamp">${name.trim() ? name : t('unnamed')}</bdi></a></div>${reason(error)}`
+
+const readKinds = async cids => (await ask('GET', `root-kinds?${query({ cid: cids.join() })}`)).kinds
 
 /**
  * Creates the list view. It stops refreshing while pins are selected, so that all selected pins stay visible.
  *
- * @param {string | undefined} filter selects the same pins for a job; undefined if no filter does
+ * @param {string} filter selects the same pins for a job
  */
 function list (filter, empty) {
   const chosen = new Set()
@@ -84,9 +85,9 @@ function list (filter, empty) {
     }
     const selection = chosen.size ? [t('chosen', { count: chosen.size }), { requests: [...chosen] }] : [t('matching'), { filter }]
     return html`
-      ${may('pin') && page.pins.length && (filter || chosen.size) ? bulk(...selection) : ''}
+      ${mayStartJobs() && page.pins.length ? bulk(...selection) : ''}
       ${sortable(page.pins, shown => [
-        may('pin') && [
+        mayStartJobs() && [
           html`<span class="unseen">${t('choose')}</span>${box(t('choose.all'), shown)}`,
           request => box(`${t('choose')} ${request.name || request.cid}`, [request]),
           'box'
@@ -95,48 +96,33 @@ function list (filter, empty) {
         shown.some(request => request.tags.length) && [t('tags'), request => request.tags.join(', '), 'tags minor'],
         ['CID', request => cidButton(request.cid), 'bare'],
         [t('size'), request => request.size_bytes ? size(request.size_bytes) : '–', 'figure bare', ['size', request => request.size_bytes]],
-        [t('status'), requestBadge, '', ['status', request => word('status', request.retrying ? 'retrying' : request.status)]],
+        [t('status'), requestBadge, '', ['status', request => word('status', request.state)]],
         isOperator() && [t('owner'), request => ownerLink(request.owner), '', ['owner', request => request.owner]],
         [t('created'), request => time(request.created), 'minor', ['created', request => Date.parse(request.created)]],
         actions(request => request.error && retryButton(request.cid))
-      ], empty, page.next, 'sort.newest')}`
+      ], empty, page.next, { partial: 'sort.newest', onShown: shown => loadKinds(shown.filter(({ state }) => state === 'pinned').map(({ cid }) => cid), readKinds, draw) })}`
   }
 }
 
-const isCounted = filter => [...new URLSearchParams(filter).keys()].every(name => ['owner', 'status'].includes(name))
+const isCounted = filter => [...new URLSearchParams(filter).keys()].every(name => ['owner', 'status', 'state'].includes(name))
 
 /** Shows a count only if the server maintains one. Other counts need a scan; a job reports its own count. */
-function count (filter, { owner, status = '' }) {
-  if (!isCounted(filter)) return html`<a href=${link('pins')}>${t('search.clear')}</a>`
-  const waiting = status.split(',').filter(one => ['queued', 'pinning'].includes(one))
-  const targets = [`pins/count?${filter}`, ...waiting.length ? [retryingOf(owner)] : []]
-  return live(targets, ([{ count, exact }, retrying]) => {
-    const among = waiting.reduce((sum, one) => sum + retrying[one], 0)
-    return html`<h2>${pinCount(count, exact)}${among ? t('retrying.among', { count: among }) : ''}</h2>`
-  }, { seconds: 5 })
-}
+const count = filter => isCounted(filter)
+  ? live(`pins/count?${filter}`, ({ count, exact }) => html`<h2>${pinCount(count, exact)}</h2>`, { seconds: 5 })
+  : html`<a href=${link('pins')}>${t('search.clear')}</a>`
 
 function matching (filter, values) {
   const empty = filter === filterOf({ owner: values.owner })
     ? next(t('pins.start'), t('upload.first'), link('upload', { owner: values.owner }))
     : next(t('pins.none'), t('pins.all'), link('pins'))
   return [
-    count(filter, values),
+    count(filter),
     live(`pins?${filter}&${query({ errors: true, sizes: true, ...extent() })}`, list(filter, empty), { seconds: values.sort ? 30 : 5 })
   ]
-}
-
-/** The server finds retrying pins through their failed replicas, so only the owner filter applies. */
-function retrying (filter, { owner }) {
-  const rows = list(undefined, next(t('retrying.none'), t('pins.all'), link('pins')))
-  return live(retryingOf(owner, extent('cursor', RETRYING_MAX)), (page, draw) => html`
-    <h2>${pinCount(page.queued + page.pinning, page.exact)}</h2>
-    ${isCounted(filter) ? '' : quiet(t('retrying.filters'))}
-    ${rows(page, draw)}`, { seconds: 5 })
 }
 
 export default values => html`
   ${heading(t('pins'), may('pin') ? html`<a class="button" href=${link('upload', { owner: values.owner })}>${t('upload.files')}</a>` : '',
     button(t('pins.add'), () => addPins(values.owner), { right: 'pin', kind: 'primary' }))}
   ${search(values)}
-  <section class="card dense">${(values.status === 'retrying' ? retrying : matching)(filterOf(values), values)}</section>`
+  <section class="card dense">${matching(filterOf(values), values)}</section>`

@@ -5,7 +5,7 @@ import { change, path } from '../core/api.js'
 import { go } from '../core/place.js'
 import { number, t } from '../core/text.js'
 import { ago, badge, button, card, facts, heading, ownerLink, pinLink, quiet, say, text, time } from '../parts/bits.js'
-import { dialog, tick } from '../parts/form.js'
+import { dialog, editDialog, tick } from '../parts/form.js'
 import { live } from '../parts/live.js'
 import { table } from '../parts/table.js'
 import { trackingFields, trackingOf } from '../parts/tracking.js'
@@ -19,9 +19,10 @@ async function refresh (name) {
   say(t('tracked.refreshing'))
 }
 
-const edit = name => dialog(t('tracked'), [trackingFields(name), quiet(t('tracked.edit'))], {
-  label: t('save'),
-  act: typed => change('PATCH', targetOf(name), trackingOf(typed, name))
+const edit = name => editDialog(t('tracked'), [trackingFields(name), quiet(t('tracked.edit'))], {
+  target: targetOf(name),
+  version: name.version,
+  body: typed => trackingOf(typed, name)
 })
 
 const remove = name => dialog(t('tracked.stop'), html`

@@ -3,16 +3,17 @@ import { change, query } from '../core/api.js'
 import { go, link } from '../core/place.js'
 import { number, t, word } from '../core/text.js'
 import { ago, badge, button, card, chips, facts, heading, ownerLink, quiet, reason, say, text, time } from '../parts/bits.js'
-import { dialog, tick } from '../parts/form.js'
+import { dialog, editDialog, tick } from '../parts/form.js'
 import { live } from '../parts/live.js'
 import { actions, PAGE, pager, table } from '../parts/table.js'
 import { showSecret, targetOf, webhookFields, webhookOf, webhookStatus } from '../parts/webhooks.js'
 
 const action = (label, act) => button(label, act, { right: 'pin' })
 
-const edit = webhook => dialog(t('webhook'), [webhookFields(webhook), tick('enabled', t('webhook.enabled'), webhook.enabled)], {
-  label: t('save'),
-  act: typed => change('PATCH', targetOf(webhook), { ...webhookOf(typed), enabled: Boolean(typed.enabled) })
+const edit = webhook => editDialog(t('webhook'), [webhookFields(webhook), tick('enabled', t('webhook.enabled'), webhook.enabled)], {
+  target: targetOf(webhook),
+  version: webhook.version,
+  body: typed => ({ ...webhookOf(typed), enabled: Boolean(typed.enabled) })
 })
 
 async function rotate (webhook) {
@@ -52,11 +53,13 @@ const view = webhook => card(text(webhook.description || t('details')), facts([
 
 const deliveries = webhook => page => [table(page.deliveries, [
   [t('webhook.message'), one => html`<details><summary>${one.type}</summary><code>${one.id}</code><pre>${one.body}</pre></details>`, 'wide'],
-  [t('status'), one => [badge(one.state), reason(one.error) || (one.status ? ` HTTP\u00a0${one.status}` : '')]],
+  [t('status'), one => [badge(one.state === 'pending' && one.error ? 'retrying' : one.state), reason(one.error) || (one.status ? ` HTTP\u00a0${one.status}` : '')]],
   [t('webhook.attempts'), one => number(one.attempts), 'figure'],
+  page.deliveries.some(one => one.replays) && [t('webhook.replays'), one => number(one.replays), 'figure'],
   [t('when'), one => ago(one.timestamp)],
+  [t('webhook.last'), one => ago(one.last_attempt)],
   [t('due'), one => ago(one.next_attempt)],
-  actions(one => one.state === 'pending' ? '' : action(t('webhook.replay'), () => replay(webhook, { id: one.id })))
+  actions(one => one.state === 'pending' && !one.error ? '' : action(t('webhook.replay'), () => replay(webhook, { id: one.id })))
 ], t('deliveries.none')), pager(page.next)]
 
 export default ({ owner, id, state = '', cursor }) => {
@@ -66,9 +69,9 @@ export default ({ owner, id, state = '', cursor }) => {
     ${heading(t('webhook'))}
     ${live(targetOf(webhook), view, { seconds: 5, absent: quiet(t('problem.webhook_not_found')) })}
     ${card(t('deliveries'), html`
-      <div class="bar">${['', 'pending', 'failed'].map(one =>
-        html`<a class="button" href=${link('webhook', { ...webhook, state: one })} aria-current=${one === state}>${word('status', one, t('all'))}</a>`)}</div>
+      <div class="bar">${['', 'pending', 'failing'].map(one =>
+        html`<a class="button" href=${link('webhook', { ...webhook, state: one })} aria-current=${one === state}>${one === 'failing' ? t('status.failed') : word('status', one, t('all'))}</a>`)}</div>
       ${live(log, deliveries(webhook), { seconds: 5, absent: '' })}`,
     action(t('webhook.test'), () => change('POST', `${targetOf(webhook)}/test`)),
-    action(t('webhook.replay.failed'), () => replay(webhook, { state: 'failed' })))}`
+    action(t('webhook.replay.failed'), () => replay(webhook, { state: 'failing' })))}`
 }

@@ -51,6 +51,8 @@ export function peerLink (id, name) {
   return html`<a href=${link('peer', { id })}>${name ? text(peerName(id, name)) : html`<pf-peer .peer=${id}></pf-peer>`}</a>`
 }
 
+export const isOnline = peer => peer.alive && peer.ipfs.up
+
 export const peerStatus = peer => [
   badge(!peer.alive ? 'silent' : peer.ipfs.up ? 'up' : 'daemon_down'),
   peer.mode === 'active' ? '' : [' ', badge(peer.mode)],
@@ -61,6 +63,9 @@ export const peerStatus = peer => [
 export const room = (used, free) => used >= 0 && free >= 0
   ? html`<progress aria-label=${t('used')} max=${used + free} value=${used}></progress> ${t('free', { size: size(free) })}`
   : t('free', { size: size(free) })
+
+/** The space of a peer that is down cannot be used. */
+export const peerRoom = peer => isOnline(peer) ? room(peer.ipfs.repo_bytes, peer.ipfs.free_bytes) : '–'
 
 /** Renders an owner's stored bytes against its quota. */
 export const stored = ({ bytes, bytes_max: max }) => max
@@ -88,10 +93,19 @@ export const chips = values => values.length ? values.map(value => html`<bdi cla
 
 export const pairs = map => chips(Object.entries(map).map(([key, value]) => `${key}=${value}`))
 
+/** Details that only locate a value in a request, or that the console's own text already explains. */
+const TECHNICAL = ['place', 'parameter', 'header', 'field', 'needed', 'wanted', 'available']
+
+function detail ([name, value]) {
+  const words = name.replaceAll('_', ' ')
+  return `${word('detail', name, words[0].toUpperCase() + words.slice(1))}: ${name.endsWith('_bytes') ? size(Number(value)) : value}.`
+}
+
 /** Renders an error: the translation of its code if there is one, otherwise the server's English message. */
-export function trouble ({ code, message, details = {} }) {
-  const more = Object.entries(details).map(([name, value]) => `${name}: ${value}`).join('; ')
-  return html`${word('problem', code, html`<span lang="en">${message}</span>`)} ${more && text(`(${more})`)}`
+export function trouble ({ code, message = '', details = {} }) {
+  const more = Object.entries(details).filter(([name]) => !TECHNICAL.includes(name)).map(detail).join(' ')
+  const sentence = message.replace(/^\p{Ll}(?=[\p{Ll}']* )/u, first => first.toUpperCase()).replace(/(?<=[^.?!])$/, '.')
+  return html`${word('problem', code, html`<span lang="en">${sentence}</span>`)} ${more && text(more)}`
 }
 
 let saying

@@ -8,13 +8,14 @@ import { say, text, trouble } from './bits.js'
 const NAMES_SHOWN = 3
 
 /** Lists the files at or below a dropped entry. */
-async function walk (entry) {
-  if (entry.isFile) return [{ path: entry.fullPath.slice(1), file: await new Promise((resolve, reject) => entry.file(resolve, reject)) }]
+async function walk (entry, parent = '') {
+  const path = parent + entry.name
+  if (entry.isFile) return [{ path, file: await new Promise((resolve, reject) => entry.file(resolve, reject)) }]
   const reader = entry.createReader()
   const found = []
   // Each call returns only some of the entries.
   for (let some; (some = await new Promise((resolve, reject) => reader.readEntries(resolve, reject))).length;) {
-    found.push(await Promise.all(some.map(walk)))
+    found.push(await Promise.all(some.map(child => walk(child, `${path}/`))))
   }
   return found.flat(2)
 }
@@ -48,7 +49,8 @@ export class FileChooser {
   }
 
   #pick = ({ target }) => {
-    this.choose([...target.files].map(file => ({ path: file.webkitRelativePath || file.name, file })))
+    // Chromium turns the backslashes of a relative path into slashes.
+    this.choose([...target.files].map(file => ({ path: file.webkitRelativePath.slice(0, -file.name.length) + file.name, file })))
     // Otherwise, choosing the same files again would raise no event.
     target.value = ''
   }

@@ -16,7 +16,7 @@ export const obstacleTable = (obstacles = []) => obstacles.length
   ? table(obstacles, [
     [t('obstacle'), one => html`<span lang="en">${one.message}</span>`, 'wide'],
     [t('pins'), one => number(one.pins), 'figure'],
-    [t('obstacle.example'), one => one.example ? pinLink({ cid: one.example }) : '']
+    [t('obstacle.example'), one => one.example_cid ? pinLink({ cid: one.example_cid }) : '']
   ])
   : ''
 

@@ -1,9 +1,9 @@
 // Forms, on a page or in a dialog.
 
 import { html, nothing, render } from '../lit-html/lit-html.js'
-import { Problem } from '../core/api.js'
+import { change, Problem } from '../core/api.js'
 import { t } from '../core/text.js'
-import { trouble } from './bits.js'
+import { say, trouble } from './bits.js'
 
 const labelled = (label, control, hint) => html`<label>${label} ${control} ${hint && html`<small>${hint}</small>`}</label>`
 
@@ -57,26 +57,69 @@ export function form (content, act, kind = '') {
 }
 
 /**
- * Shows a modal dialog. Without `act` it is informational. It stays open if `act` returns false.
+ * Shows a modal dialog. Without `act` it is informational. It stays open if `act` returns false. A request cannot be
+ * recalled, so if the dialog is closed while `act` runs, its result is still awaited and shown.
  *
+ * @param {{label?: string, kind?: string, act?: (typed: object, initial: object) => unknown}} options `initial` has the values
+ *   with which the form was opened
  * @returns {Promise<boolean>} whether the user confirmed and `act` succeeded
  */
-export function dialog (title, content, { label, act, kind } = {}) {
+export async function dialog (title, content, { label, act, kind } = {}) {
   const shown = document.body.appendChild(document.createElement('dialog'))
+  let running
+  let isCancelled = false
+  function cancel () {
+    isCancelled = true
+    shown.close()
+  }
+  async function confirm (typed) {
+    running = (async () => await act(typed, initial) !== false)()
+    try {
+      if (await running) shown.close('done')
+    } finally {
+      running = undefined
+    }
+  }
   shown.ariaLabel = title
+  shown.oncancel = cancel
   render(form(html`
     <h2>${title}</h2>
     ${content}
     <div class="bar">
-      <button type="button" @click=${() => shown.close()}>${act ? t('cancel') : t('close')}</button>
+      <button type="button" @click=${cancel}>${act ? t('cancel') : t('close')}</button>
       ${act && submit(label, kind)}
-    </div>`, async (...typed) => await act(...typed) === false || shown.close('done')), shown)
+    </div>`, confirm), shown)
+  const initial = Object.fromEntries(new FormData(shown.querySelector('form')))
   shown.showModal()
-  return new Promise(resolve => shown.addEventListener('close', () => {
-    shown.remove()
-    resolve(shown.returnValue === 'done')
-  }))
+  await new Promise(resolve => shown.addEventListener('close', resolve))
+  shown.remove()
+  if (!running) return shown.returnValue === 'done'
+  try {
+    const isDone = await running
+    if (isDone && isCancelled) say(t('cancel.late', { action: title }))
+    return isDone
+  } catch (problem) {
+    say(trouble(problem))
+    return false
+  }
 }
+
+/**
+ * Shows a dialog that edits a resource. It sends only the fields that the user has changed, with the version that was read.
+ *
+ * @param {{target: string, version: number, body: (typed: object) => object, confirm?: (changed: object) => Promise<boolean>}} options
+ */
+export const editDialog = (title, content, { target, version, body, confirm = () => true }) => dialog(title, content, {
+  label: t('save'),
+  async act (typed, initial) {
+    const before = body(initial)
+    const changed = Object.fromEntries(Object.entries(body(typed)).filter(([name, value]) => JSON.stringify(value) !== JSON.stringify(before[name])))
+    if (!Object.keys(changed).length) return say(t('unchanged'))
+    if (!await confirm(changed)) return false
+    await change('PATCH', target, changed, version)
+    say(t('saved'))
+  }
+})
 
 /** Shows a dialog for a destructive action, which runs only after the user has typed `phrase`. */
 export const typedDialog = (title, content, { phrase, label, act }) =>

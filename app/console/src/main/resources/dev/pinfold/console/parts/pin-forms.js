@@ -6,11 +6,16 @@ import { pastedPins } from '../core/cids.js'
 import { go } from '../core/place.js'
 import { t, word } from '../core/text.js'
 import { say, text } from './bits.js'
-import { area, choice, dialog, field, instant, lines, localTime, pair, tick } from './form.js'
+import { area, choice, dialog, editDialog, field, instant, lines, localTime, pair, tick } from './form.js'
 import { propose } from './job.js'
 import { ownerField } from './owner-field.js'
 
-export const priorities = () => ['critical', 'high', 'normal', 'low'].map(one => [one, word('priority', one)])
+const PRIORITIES = ['critical', 'high', 'normal', 'low']
+
+export const priorities = () => PRIORITIES.map(one => [one, word('priority', one)])
+
+/** A request keeps a higher priority that an operator has given it. */
+const allowedPriorities = request => priorities().filter(([one], rank) => rank >= PRIORITIES.indexOf(session().priority_max) || one === request?.priority)
 
 // Values that would not survive a round trip through a text area are hidden and left unchanged.
 const isLine = value => value.trim() && !/[\r\n]/.test(value)
@@ -23,26 +28,23 @@ const specFields = request => html`
     ${area('tags', t('tags'), shownTags(request).join('\n'), { hint: t('hint.lines') })}
     ${area('metadata', t('metadata'), shownMetadata(request).map(entry => entry.join('=')).join('\n'), { hint: t('hint.pairs') })}
     ${field('expires', t('expires'), localTime(request?.expire_at), { type: 'datetime-local' })}
-    ${choice('priority', t('priority'), request?.priority, [['', '–'], ...priorities()])}
+    ${choice('priority', t('priority'), request?.priority, [...request ? [] : [['', '–']], ...allowedPriorities(request)])}
     ${isOperator() ? [
-      field('min', t('copies.min'), request?.replication_min, { type: 'number', min: -1, hint: t('hint.copies') }),
+      field('min', t('copies.min'), request?.replication_min, { type: 'number', min: -1, hint: request ? t('hint.copies.edit') : t('hint.copies') }),
       field('max', t('copies.max'), request?.replication_max, { type: 'number', min: -1 })
     ] : ''}
   </div>`
 
-/** Builds a patch from the fields that the user modified. `request` is absent for new pins and bulk edits. */
+/** Builds a patch. Without a `request`, as for new pins and bulk edits, empty fields are omitted. */
 function edit (typed, request) {
-  const differs = (name, before) => (typed[name] ?? String(before ?? '')) !== String(before ?? '')
-  const replicates = differs('min', request?.replication_min) || differs('max', request?.replication_max)
-  const factor = value => replicates && value ? Number(value) : undefined
-  const expiry = differs('expires', localTime(request?.expire_at))
+  const factor = value => value || (request && value === '') ? Number(value) : undefined
   const tags = lines(typed.tags)
   const metadata = new Map(lines(typed.metadata).map(pair))
   return {
-    name: request && differs('name', request.name.replace(/[\r\n]/g, '')) ? typed.name : undefined,
-    expire_at: expiry ? instant(typed.expires) : undefined,
-    never_expire: Boolean(typed.keep) || (expiry && !typed.expires),
-    priority: (differs('priority', request?.priority) && typed.priority) || undefined,
+    name: typed.name,
+    expire_at: instant(typed.expires),
+    never_expire: Boolean(typed.keep || (request && !typed.expires)),
+    priority: typed.priority || undefined,
     replication_min: factor(typed.min),
     replication_max: factor(typed.max),
     add_tags: tags.filter(tag => !request?.tags.includes(tag)),
@@ -62,17 +64,20 @@ export const addPins = owner => dialog(t('pins.add'), html`
     const pins = pastedPins(typed.pins)
     if (pins.length !== 1) return propose({ action: 'add', owner, pins, change: edit(typed) })
     const [{ cid, name }] = pins
-    const made = await change('POST', 'requests', { owner, cid, change: { ...edit(typed), name } })
+    const made = await change('POST', 'requests', { owner, cid, unless_pinned: true, change: { ...edit(typed), name } })
     go('pin', { cid: made.cid })
   }
 })
 
-export const changeRequest = request => dialog(t('action.change'), [field('name', t('name'), request.name), specFields(request)], {
-  label: t('save'),
-  async act (typed) {
-    await change('PATCH', path`requests/${request.id}`, edit(typed, request))
-    say(t('saved'))
-  }
+/** The default factor, 0, may be lower than the current one. */
+const mayLoseReplicas = ({ replication_max: before }, { replication_max: after }) => after >= 0 && (before < 0 || after < before)
+
+export const changeRequest = request => editDialog(t('action.change'), [field('name', t('name'), request.name), specFields(request)], {
+  target: path`requests/${request.id}`,
+  version: request.version,
+  body: typed => edit(typed, request),
+  confirm: changed => !mayLoseReplicas(request, changed) ||
+    dialog(t('copies.lower'), html`<p class="notice">${t('copies.warning')}</p>`, { label: t('copies.lower'), kind: 'danger', act () {} })
 })
 
 export const changeMany = selection => dialog(t('action.change'), html`
@@ -89,7 +94,7 @@ export const removeRequest = request => dialog(t('action.remove'), html`
   label: t('action.remove'),
   kind: 'danger',
   async act () {
-    await change('DELETE', path`requests/${request.id}`)
+    await change('DELETE', path`requests/${request.id}`, undefined, request.version)
     say(t('removed'))
   }
 })

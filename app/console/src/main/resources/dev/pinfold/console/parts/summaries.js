@@ -7,7 +7,7 @@ import { component, number, t, word } from '../core/text.js'
 import { badge, button, peerLink, pinLink, quiet, reason, say, text } from './bits.js'
 import { actions, table } from './table.js'
 
-export const STATUSES = ['pinned', 'pinning', 'queued', 'retrying', 'failed']
+export const STATES = ['pinned', 'pinning', 'queued', 'retrying', 'unavailable', 'failed']
 export const HEALTHS = ['healthy', 'under_replicated', 'misplaced', 'unavailable']
 export const FAILING = 'pin_error,unpin_error'
 export const WAITING = 'pin_queued,pinning'
@@ -15,29 +15,18 @@ export const WAITING = 'pin_queued,pinning'
 export const tile = (label, count, href, status, suffix = '') => html`
   <a class="tile" href=${href} data-status=${count ? status : ''}><span>${label}</span> <b>${number(count)}${suffix}</b></a>`
 
-/** The API target that counts and lists the retrying requests of one owner or of all. */
-export const retryingOf = (owner, page = { limit: 0 }) => `pins/retrying?${query({ owner: owner || '*', ...page })}`
+/** The API target that counts the requests of one owner, or of all, by state. */
+export const statesOf = owner => `pins/states?${query({ owner: owner || '*' })}`
 
-/** Renders request counts by status, for one owner or for all. The API counts a retrying request as queued or pinning. */
-export function statusTiles (stored, retrying, owner) {
-  const counts = {
-    ...stored,
-    queued: Math.max(0, stored.queued - retrying.queued),
-    pinning: Math.max(0, stored.pinning - retrying.pinning),
-    retrying: retrying.queued + retrying.pinning
-  }
-  return STATUSES.map(status =>
-    tile(word('status', status), counts[status], link('pins', { owner, status }), status, status === 'retrying' && !retrying.exact ? '+' : ''))
-}
+export const stateTiles = ({ states }, owner) => states.filter(({ state, count }) => count || state !== 'unavailable').map(({ state, count, exact }) =>
+  tile(word('status', state), count, link('pins', { owner, status: state }), state, exact ? '' : '+'))
 
-export const requestBadge = request => badge(request.retrying ? 'retrying' : request.status)
-
-/** Returns the status under which a pin with a failed replica is counted. */
-export const failingStatus = status => ({ pinned: 'degraded', failed: 'failed' })[status] ?? 'retrying'
+export const requestBadge = request => badge(request.state)
 
 export const failures = counts => counts.pin_error + counts.unpin_error
 
-export const hasFailed = placement => placement.status.endsWith('_error')
+/** A retry cannot help a replica whose peer is down. */
+export const hasFailed = placement => placement.status.endsWith('_error') && !placement.peer_down
 
 /** Returns the progress of a running pin, or the last error. */
 export const explanation = placement => placement.status === 'pinning' ? placement.waiting : placement.error
@@ -50,8 +39,8 @@ export const retryButton = (cid, { peer, kind } = {}) => button(t('action.retry'
 /** Renders pins with pending or failed work on a peer. */
 export const workTable = (pins, empty) => table(pins, [
   [t('pin'), pinLink, 'wide'],
-  [t('status'), ({ status, placement }) =>
-    [badge(placement.status === 'pin_error' ? failingStatus(status) : placement.status), reason(explanation(placement))], 'wide'],
+  [t('status'), ({ state, placement }) =>
+    [badge(placement.status !== 'pin_error' ? placement.status : state === 'pinned' ? 'degraded' : state), reason(explanation(placement))], 'wide'],
   [t('peer'), pin => [peerLink(pin.peer), pin.matching > 1 ? ` +${pin.matching - 1}` : '']],
   actions(pin => hasFailed(pin.placement) ? retryButton(pin.cid) : '')
 ], empty)

@@ -80,14 +80,17 @@ function sorted (rows, columns, sort) {
  *
  * @param {Array<false | Column> | ((shown: any[]) => Array<false | Column>)} columns
  * @param {string | null} [next] the cursor in the response to `extent`; omit it if `rows` is a whole list
- * @param {string} [partial] the key of the text that says which rows a partial sort covers
+ * @param {{partial?: string, onShown?: (shown: any[]) => void}} options the key of the text that says which rows a partial
+ *   sort covers, and a function that receives the rows on the page
  */
-export function sortable (rows, columns, empty, next, partial = 'sort.first') {
+export function sortable (rows, columns, empty, next, { partial = 'sort.first', onShown } = {}) {
   const { sort, cursor } = here().values
   const columnsOf = shown => typeof columns === 'function' ? columns(shown) : columns
-  if (!sort && next !== undefined) return [table(rows, columnsOf(rows), empty), pager(next)]
+  const isPage = !sort && next !== undefined
   const from = Number(cursor) || 0
-  const shown = sorted(rows, columnsOf(rows), sort).slice(from, from + PAGE)
+  const shown = isPage ? rows : sorted(rows, columnsOf(rows), sort).slice(from, from + PAGE)
+  onShown?.(shown)
+  if (isPage) return [table(rows, columnsOf(rows), empty), pager(next)]
   return html`
     ${next ? html`<p class="notice">${t(partial, { count: rows.length })}</p>` : ''}
     ${table(shown, columnsOf(shown), empty)}

@@ -4,7 +4,7 @@ import { html } from '../lit-html/lit-html.js'
 import { change, isOperator, may, path, session } from '../core/api.js'
 import { link } from '../core/place.js'
 import { t, word } from '../core/text.js'
-import { button, card, command, copyable, joinCommand, quiet, text, time } from './bits.js'
+import { badge, button, card, command, copyable, joinCommand, quiet, text, time } from './bits.js'
 import { pinningUrl, UNKNOWN_URL } from './endpoint.js'
 import { choice, dialog, field, instant } from './form.js'
 import { live } from './live.js'
@@ -13,6 +13,7 @@ import { actions, sortable } from './table.js'
 /** Renders the command that puts a new token to use. */
 async function howToUse ({ token, right }, owner) {
   if (!owner) return right === 'join' ? [html`<p>${t('token.join')}</p>`, joinCommand()] : ''
+  if (right === 'read') return ''
   const url = await pinningUrl()
   return [
     html`<p>${t('token.use')}</p>`,
@@ -28,7 +29,7 @@ async function create (owner) {
   const rights = owner ? ['pin', 'read'].filter(may) : ['read', 'pin', 'administer', 'join', 'peer']
   let made
   await dialog(t('token.create'), [
-    field('label', t('token.label'), '', { required: !owner }),
+    field('label', t('token.label'), '', { required: !owner, hint: owner ? undefined : t('token.label.peer') }),
     choice('right', t('token.right'), rights[0], rights.map(right => [right, word('right', right)])),
     field('expires', t('expires'), '', { type: 'datetime-local', hint: isOperator() ? undefined : t('token.limits') }),
     field('networks', t('token.networks'), '', { hint: t('token.networks.hint') }),
@@ -44,7 +45,7 @@ async function create (owner) {
 
 const targetOf = owner => owner ? path`owners/${owner}/tokens` : 'tokens'
 
-export const createButton = (owner, kind) => button(t('token.create'), () => create(owner), { right: isOperator() ? 'administer' : 'read', kind })
+export const createButton = (owner, kind) => session().suspended ? '' : button(t('token.create'), () => create(owner), { right: isOperator() ? 'administer' : 'read', kind })
 
 const isCurrent = token => token.id === session().token_id
 
@@ -71,6 +72,8 @@ function revoke (token, tokens) {
 
 const creator = ({ created_by: id }, tokens) => id ? nameOf(tokens.find(one => one.id === id) ?? { id }) : t('token.by_operator')
 
+const expiry = ({ expires_at: at }) => at ? [time(at), Date.parse(at) <= Date.now() ? [' ', badge('expired')] : ''] : t('token.never')
+
 const limitsOf = ({ networks = [], classes = [] }) => [...networks, ...classes].join(', ')
 
 const list = ({ tokens }) => sortable(tokens.toSorted((a, b) => Date.parse(b.created) - Date.parse(a.created)), [
@@ -80,7 +83,7 @@ const list = ({ tokens }) => sortable(tokens.toSorted((a, b) => Date.parse(b.cre
   tokens.some(token => limitsOf(token)) && [t('token.limited'), token => text(limitsOf(token))],
   tokens.some(token => token.created_by) && [t('token.creator'), token => creator(token, tokens)],
   [t('created'), token => time(token.created), '', ['created', token => Date.parse(token.created)]],
-  [t('expires'), token => token.expires_at ? time(token.expires_at) : t('token.never'), '', ['expires', token => Date.parse(token.expires_at) || Number.MAX_VALUE]],
+  [t('expires'), expiry, '', ['expires', token => Date.parse(token.expires_at) || Number.MAX_VALUE]],
   actions(token => mayRevoke(token, tokens) ? button(t('token.revoke'), () => revoke(token, tokens)) : '')
 ], t('tokens.none'))
 

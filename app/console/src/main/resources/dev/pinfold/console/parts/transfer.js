@@ -9,6 +9,8 @@ import { button, card, trouble } from './bits.js'
 export class Transfer {
   status = Object.assign(document.createElement('div'), { role: 'status' })
   isRunning = false
+  #control
+  #finished
   #texts
 
   /**
@@ -17,9 +19,11 @@ export class Transfer {
    */
   constructor (texts) {
     this.#texts = texts
-    addEventListener('beforeunload', event => this.isRunning && event.preventDefault())
-    // The next user of this tab must not see the result.
-    addEventListener('session', () => this.isRunning || render('', this.status))
+    addEventListener('beforeunload', event => this.isRunning && !this.#control.signal.aborted && event.preventDefault())
+    addEventListener('signout', ({ detail: stopping }) => {
+      this.#control?.abort()
+      stopping.push(this.#finished)
+    })
   }
 
   /**
@@ -29,14 +33,15 @@ export class Transfer {
    */
   async run (act, report) {
     if (this.isRunning) throw new Problem(0, { code: this.#texts.busy })
-    const control = new AbortController()
+    const control = this.#control = new AbortController()
     const progress = (share, details) => render(card(t('transfer.running'),
       html`<progress aria-label=${t('progress')} value=${share}></progress>${details}`, button(this.#texts.stop, () => control.abort())), this.status)
     this.isRunning = true
     progress(0)
     this.status.scrollIntoView({ block: 'nearest' })
     try {
-      render(report(await act(control.signal, progress)), this.status)
+      this.#finished = act(control.signal, progress)
+      render(report(await this.#finished), this.status)
     } catch (problem) {
       render(html`<p class="notice">${control.signal.aborted ? this.#texts.stopped : trouble(problem)}</p>`, this.status)
     } finally {

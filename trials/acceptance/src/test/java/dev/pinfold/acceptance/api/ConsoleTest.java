@@ -27,7 +27,16 @@ class ConsoleTest {
   @TempDir Path directory;
 
   @ParameterizedTest
-  @ValueSource(strings = {"use.js", "access.js", "trouble.js", "looks.js", "fleet.js"})
+  @ValueSource(
+      strings = {
+        "use.js",
+        "access.js",
+        "trouble.js",
+        "looks.js",
+        "fleet.js",
+        "dialogs.js",
+        "system.js"
+      })
   void itsChecksPass(String script) throws Exception {
     run(script);
   }
@@ -66,6 +75,13 @@ class ConsoleTest {
   void browserUploads_interrupted_resumeAndAreServed() throws Exception {
     try (Kubo daemon = Kubo.startWithGateway()) {
       runWithService(daemon, "uploads.js", Map.of());
+    }
+  }
+
+  @Test
+  void customers_sharingAServiceAndABrowser_getOnlyTheirOwn() throws Exception {
+    try (Kubo daemon = Kubo.startWithGateway()) {
+      runWithService(daemon, "customers.js", Map.of());
     }
   }
 
