@@ -79,7 +79,7 @@ import picocli.CommandLine.Spec;
       "",
       "Getting started:",
       "  pinfold demo                  replicate files on three local IPFS daemons",
-      "  pinfold init                  create a server's configuration, certificates and tokens",
+      "  pinfold init                  create a configuration, certificates and tokens",
       "  pinfold serve                 start a server",
       "  pinfold add PATH              upload and pin a file or directory",
       "  pinfold import state.json     import an IPFS Cluster export",

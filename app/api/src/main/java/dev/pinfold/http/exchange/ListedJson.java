@@ -14,7 +14,6 @@ import dev.pinfold.http.json.JsonValue.JsonNumber;
 import dev.pinfold.http.json.JsonValue.JsonObject;
 import dev.pinfold.http.json.JsonValue.JsonText;
 import dev.pinfold.model.Cid;
-import dev.pinfold.model.IpfsLink;
 import dev.pinfold.model.PinMode;
 import dev.pinfold.model.PinSpec;
 import dev.pinfold.pins.service.PinService.Imported;

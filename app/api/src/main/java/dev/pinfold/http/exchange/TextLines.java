@@ -7,7 +7,6 @@ import dev.pinfold.files.JsonDocuments;
 import dev.pinfold.files.JsonDocuments.Document;
 import dev.pinfold.files.TableRows;
 import dev.pinfold.http.exchange.Listed.Wish;
-import dev.pinfold.model.IpfsLink;
 import dev.pinfold.model.PinMode;
 import dev.pinfold.model.PinSpec;
 import dev.pinfold.model.PinType;

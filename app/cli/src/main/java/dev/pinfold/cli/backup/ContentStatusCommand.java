@@ -7,7 +7,7 @@ import dev.pinfold.cli.client.ClientCommand;
 import dev.pinfold.cli.command.ExitCode;
 import dev.pinfold.cli.command.Output;
 import dev.pinfold.cli.command.SizeText;
-import dev.pinfold.model.IpfsLink;
+import dev.pinfold.http.exchange.IpfsLink;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;

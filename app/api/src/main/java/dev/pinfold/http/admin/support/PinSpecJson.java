@@ -1,11 +1,11 @@
 package dev.pinfold.http.admin.support;
 
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.http.exchange.IpfsLink;
 import dev.pinfold.http.exchange.PeerIdRule;
 import dev.pinfold.http.fields.ExtensionFields;
 import dev.pinfold.http.json.JsonValue;
 import dev.pinfold.model.Cid;
-import dev.pinfold.model.IpfsLink;
 import dev.pinfold.model.Multiaddr;
 import dev.pinfold.model.PinMode;
 import dev.pinfold.model.PinSpec;

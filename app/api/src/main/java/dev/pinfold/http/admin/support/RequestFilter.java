@@ -1,11 +1,11 @@
 package dev.pinfold.http.admin.support;
 
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.http.exchange.IpfsLink;
 import dev.pinfold.http.fields.ExtensionFields;
 import dev.pinfold.http.fields.ExtensionFilter;
 import dev.pinfold.http.json.Json;
 import dev.pinfold.model.Cid;
-import dev.pinfold.model.IpfsLink;
 import dev.pinfold.model.PinStatus;
 import dev.pinfold.model.RequestId;
 import dev.pinfold.pins.RequestQuery;

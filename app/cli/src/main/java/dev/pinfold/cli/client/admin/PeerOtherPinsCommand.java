@@ -8,7 +8,7 @@ import dev.pinfold.cli.command.Column;
 import dev.pinfold.cli.command.ExitCode;
 import dev.pinfold.cli.command.Json;
 import dev.pinfold.cli.command.Table;
-import dev.pinfold.model.IpfsLink;
+import dev.pinfold.http.exchange.IpfsLink;
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Command;

@@ -9,7 +9,7 @@ import dev.pinfold.cli.command.JsonTable;
 import dev.pinfold.cli.command.SizeText;
 import dev.pinfold.cli.command.Subcommands;
 import dev.pinfold.cli.command.Table;
-import dev.pinfold.model.IpfsLink;
+import dev.pinfold.http.exchange.IpfsLink;
 import java.util.List;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;

@@ -1,9 +1,10 @@
-package dev.pinfold.model;
+package dev.pinfold.http.exchange;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.model.Cid;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;

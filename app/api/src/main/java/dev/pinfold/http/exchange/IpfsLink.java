@@ -1,6 +1,9 @@
-package dev.pinfold.model;
+package dev.pinfold.http.exchange;
 
 import dev.pinfold.base.ErrorCodes;
+import dev.pinfold.base.Problem;
+import dev.pinfold.base.ProblemException;
+import dev.pinfold.model.Cid;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.regex.Matcher;
@@ -39,7 +42,7 @@ public final class IpfsLink {
 
   /// Parses a link to a whole CID.
   ///
-  /// @throws dev.pinfold.base.ProblemException `invalid_cid`, also for a path below a CID
+  /// @throws ProblemException `invalid_cid`, also for a path below a CID
   public static Cid cid(String text) {
     // A CID in base 64 can contain slashes.
     if (text.startsWith("m") || text.startsWith("M") || text.indexOf('/') < 0) {
@@ -47,8 +50,8 @@ public final class IpfsLink {
     }
     String plain = plain(text);
     if (plain.contains("/")) {
-      throw new Malformed("expected a CID, not a path")
-          .problem(ErrorCodes.INVALID_CID, "cid", text);
+      throw new ProblemException(
+          Problem.of(Problem.Kind.INVALID, ErrorCodes.INVALID_CID, "expected a CID, not a path"));
     }
     return Cid.parse(plain);
   }
