@@ -3,6 +3,7 @@ package dev.pinfold.agent;
 import dev.pinfold.agent.protocol.EstimateRequest;
 import dev.pinfold.agent.session.DaemonMonitor;
 import dev.pinfold.agent.space.DiskBudget;
+import dev.pinfold.base.Interval;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.content.blocks.AbsentBytes;
 import dev.pinfold.content.blocks.BlockChecker;
@@ -12,6 +13,9 @@ import dev.pinfold.content.kubo.KuboBlocks;
 import dev.pinfold.model.Cid;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -36,6 +40,12 @@ final class SpaceEstimator {
   /// The nodes of all DAGs that did not fit may use this fraction of the free space.
   private static final int WASTE_FRACTION = 8;
 
+  /// The longest time that a result waits for the repair of a corrupt block.
+  private static final Duration REPAIR_WAIT = Duration.ofMinutes(10);
+
+  /// A result that is withheld, because a corrupt block may hide blocks that the daemon has.
+  private record Postponed(Cid block, Interval deadline) {}
+
   private final KuboBlocks blocks;
   private final Restorer restorer;
   private final DiskBudget disk;
@@ -49,6 +59,8 @@ final class SpaceEstimator {
   // The following fields are used only by the thread that estimates.
   private long wastedBytes;
   private long lastFreeBytes;
+  private final Map<String, Postponed> postponed = new HashMap<>();
+  private @Nullable Cid lastCorrupt;
 
   SpaceEstimator(
       KuboBlocks blocks,
@@ -81,10 +93,19 @@ final class SpaceEstimator {
     while (true) {
       Map<String, Long> found = new LinkedHashMap<>();
       List<EstimateRequest> requests = awaitBatch();
+      postponed.keySet().retainAll(requests.stream().map(EstimateRequest::cid).toList());
       try {
         for (EstimateRequest request : requests) {
           watch.awaitUp();
+          if (awaitsRepair(request)) {
+            continue;
+          }
+          lastCorrupt = null;
           long absent = estimateOrUnknown(request);
+          if (lastCorrupt != null && absent > disk.freeBytes() && postpone(request, lastCorrupt)) {
+            continue;
+          }
+          postponed.remove(request.cid());
           found.put(request.cid(), absent);
           if (barelyFits(absent)) {
             break;
@@ -96,8 +117,41 @@ final class SpaceEstimator {
       } finally {
         finish(found);
       }
-      onResults.run();
+      if (!found.isEmpty()) {
+        onResults.run();
+      }
     }
+  }
+
+  /// Returns false if the request has waited long enough. The server repeats a request without a
+  /// result, but would remember that a DAG does not fit.
+  private boolean postpone(EstimateRequest request, Cid block) {
+    Postponed earlier = postponed.get(request.cid());
+    Interval deadline =
+        earlier == null
+            ? Interval.started(InstantSource.system(), REPAIR_WAIT)
+            : earlier.deadline();
+    postponed.put(request.cid(), new Postponed(block, deadline));
+    return !deadline.isDue();
+  }
+
+  private boolean awaitsRepair(EstimateRequest request) {
+    Postponed waiting = postponed.get(request.cid());
+    if (waiting == null || waiting.deadline().isDue()) {
+      return false;
+    }
+    try {
+      Damage damage = BlockChecker.check(blocks, waiting.block());
+      return damage != null && damage.isCorrupt();
+    } catch (ProblemException e) {
+      LOG.log(Level.DEBUG, "cannot check a corrupt block: cid=" + waiting.block(), e);
+      return true;
+    }
+  }
+
+  private void recordCorrupt(Damage damage) {
+    lastCorrupt = damage.block();
+    onCorrupt.accept(damage);
   }
 
   /// Returns whether the nodes of further DAGs could take the space that a DAG needs. The server
@@ -141,7 +195,7 @@ final class SpaceEstimator {
   private long estimateBlock(EstimateRequest request) {
     Damage damage = BlockChecker.check(blocks, Cid.parse(request.cid()));
     if (damage != null && damage.isCorrupt()) {
-      onCorrupt.accept(damage);
+      recordCorrupt(damage);
     }
     return damage == null ? 0 : request.sizeBytes();
   }
@@ -166,7 +220,7 @@ final class SpaceEstimator {
     }
     lastFreeBytes = free;
     Cid root = Cid.parse(request.cid());
-    AbsentBytes walk = new AbsentBytes(blocks, request.sizeBytes(), () -> {}, onCorrupt);
+    AbsentBytes walk = new AbsentBytes(blocks, request.sizeBytes(), () -> {}, this::recordCorrupt);
     boolean mayFetch = wastedBytes <= free / WASTE_FRACTION;
     long absent = Long.MAX_VALUE;
     try {
