@@ -71,7 +71,7 @@ export class Tab {
 
   row = words => this.page.locator('tbody tr', { hasText: words })
 
-  names = () => this.page.locator('tbody a .clamp').allTextContents()
+  names = () => this.page.locator('tbody :is(a.clamp, a .clamp)').allTextContents()
 
   async search (fields) {
     await this.visit('pins')

@@ -26,8 +26,10 @@ deny(['virus'])
 const settings = [`ipfs.add-api=${readFileSync(`${directory}/ipfs-api`, 'utf8')}`, `ipfs.gateway-url=${GATEWAY}`, 'denylist.files=local.deny',
   'webhooks.allowed-networks=127.0.0.1', 'webhooks.retries=1s', 'retry.first=1h']
 const server = await Server.filled(settings.flatMap(setting => ['--set', setting]), { attempts: 20 })
-const tab = await Tab.open(server.url, TOKEN, { permissions: ['clipboard-read'] })
+const tab = await Tab.open(server.url, TOKEN, { permissions: ['clipboard-read'], mayRequest: url => url.startsWith(`${GATEWAY}/`) })
 const { page } = tab
+// The console asks the gateway whether a link's path exists. This one is unreachable.
+await page.route(`${GATEWAY}/**`, route => route.abort())
 const clipboard = () => page.evaluate(() => navigator.clipboard.readText())
 const tile = name => page.getByRole('link', { name, exact: true }).waitFor()
 const looks = name => judgeWidths(tab, name)
@@ -62,7 +64,8 @@ await check('the pin table is dense, and has sizes and CIDs to copy', async () =
   await tab.row('photo-58.jpg').getByRole('button', { name: 'Copy' }).click()
   equal(await clipboard(), cidOf('photo-58.jpg'))
   ok((await tab.row('photo-58.jpg').boundingBox()).height < 40)
-  ok(await page.locator('*').count() < 600)
+  const elements = await page.locator('*').count()
+  ok(elements < 600, `${elements} elements`)
 })
 
 await check('a storage limit is saved exactly, and a dry run predicts the import', async () => {

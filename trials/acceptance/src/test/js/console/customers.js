@@ -44,7 +44,7 @@ async function start (label, name) {
 const pinned = async (owner, name) => (await eventually(`${name} is pinned`,
   async () => server.ask('GET', `pins?owner=${owner}&status=pinned&cid=${await cidOfPath(name)}`), ({ pins }) => pins.length === 1)).pins[0]
 
-const kinds = async () => Object.fromEntries(await page.locator('.named').evaluateAll(cells => cells.map(cell => [cell.innerText, cell.firstElementChild.ariaLabel])))
+const kinds = async () => Object.fromEntries(await page.locator('td.named').evaluateAll(cells => cells.map(cell => [cell.innerText, cell.firstElementChild.ariaLabel])))
 const egress = async owner => (await server.ask('GET', `owners/${owner}/gateway`)).egress_bytes
 
 async function download () {

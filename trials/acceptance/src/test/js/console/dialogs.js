@@ -35,6 +35,7 @@ await check('a bulk edit of the minimum keeps the maximum and its replicas', asy
   await tab.field('Minimum replicas').fill('1')
   await tab.press('Continue')
   const confirmation = page.getByRole('dialog', { name: 'Edit: 3 pins' })
+  await confirmation.waitFor()
   same(await confirmation.locator('dt, dd, .notice').allInnerTexts(), ['Minimum replicas', '1'])
   await tab.confirm('Edit: 3 pins', 'Edit')
   await tab.sees('3 done.')

@@ -46,7 +46,7 @@ await check('a name is tracked after an invalid interval, and shows why it does 
   await tab.field('Versions to keep').fill('2')
   await tab.field('Check every').fill('often')
   await tab.press('Track')
-  await tab.sees('found: often')
+  await tab.sees('Entered: often. Allowed: a duration')
   await judgeWidths(tab, 'tracking-new')
   await tab.field('Check every').fill('24h')
   await tab.confirm('Track a name', 'Track')

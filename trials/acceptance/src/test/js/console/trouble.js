@@ -17,6 +17,8 @@ await check('a part that fails shows what it knew, with its age, and the others 
   equal(await tab.page.locator('.notice').count(), 1)
   await tab.page.unrouteAll()
   await tab.sees('IPFS is down', tab.card('Peers'))
+  await server.beat('a')
+  await tab.row('archive.tar').getByRole('button', { name: 'Retry' }).waitFor()
 })
 
 await check('a server that stands still', async () => {

@@ -32,15 +32,15 @@ const readKinds = (content, entries) => async cids => Object.fromEntries(await P
 function listing (content, { entries, isComplete }, root, segments) {
   const rows = entries.toSorted((a, b) => a.name < b.name ? -1 : 1).map((entry, id) => ({ ...entry, id }))
   const element = document.createElement('div')
-  const nameCell = ({ name, cid }) => html`<div class="named">${kindMark(cidText(cid))}${isReachable(name)
-    ? html`<a href=${place(root, [...segments, name])}><bdi class="clamp">${name}</bdi></a>`
-    : text(name)}</div>`
+  const nameCell = ({ name, cid }) => [kindMark(cidText(cid)), isReachable(name)
+    ? html`<a class="clamp" dir="auto" href=${place(root, [...segments, name])}>${name}</a>`
+    : text(name)]
   function onShown (shown) {
     const reachable = shown.filter(({ name }) => isReachable(name)).map(({ name, cid }) => ({ name, cid: cidText(cid) }))
     loadKinds(reachable.map(({ cid }) => cid), readKinds(content, reachable), draw)
   }
   const draw = () => render(sortable(rows, [
-    [t('name'), nameCell, 'wide', ['name', entry => entry.name]],
+    [t('name'), nameCell, 'wide named', ['name', entry => entry.name]],
     ['CID', entry => cidButton(cidText(entry.cid)), 'bare'],
     [t('size'), entry => size(entry.size), 'figure bare', ['size', entry => entry.size]]
   ], t('files.empty'), undefined, { onShown }), element)

@@ -62,7 +62,7 @@ const bulk = (label, selection) => html`
   </div>`
 
 const nameCell = ({ cid, name, error }) =>
-  html`<div class="named">${kindMark(cid)}<a href=${link('pin', { cid })} title=${name}><bdi class="clamp">${name.trim() ? name : t('unnamed')}</bdi></a></div>${reason(error)}`
+  html`${kindMark(cid)}<a class="clamp" dir="auto" href=${link('pin', { cid })} title=${name}>${name.trim() ? name : t('unnamed')}</a>${reason(error)}`
 
 const readKinds = async cids => (await ask('GET', `root-kinds?${query({ cid: cids.join() })}`)).kinds
 
@@ -92,7 +92,7 @@ function list (filter, empty) {
           request => box(`${t('choose')} ${request.name || request.cid}`, [request]),
           'box'
         ],
-        [t('name'), nameCell, 'wide', ['name', request => request.name]],
+        [t('name'), nameCell, 'wide named', ['name', request => request.name]],
         shown.some(request => request.tags.length) && [t('tags'), request => request.tags.join(', '), 'tags minor'],
         ['CID', request => cidButton(request.cid), 'bare'],
         [t('size'), request => request.size_bytes ? size(request.size_bytes) : '–', 'figure bare', ['size', request => request.size_bytes]],

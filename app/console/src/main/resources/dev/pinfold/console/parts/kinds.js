@@ -13,7 +13,7 @@ export const kindMark = cid => {
   const kind = known.get(cid)
   return kind === 'file' || kind === 'directory'
     ? html`<span class="kind" data-kind=${kind} role="img" aria-label=${word('kind', kind)} title=${word('kind', kind)}></span>`
-    : html`<span class="kind"></span>`
+    : ''
 }
 
 /**

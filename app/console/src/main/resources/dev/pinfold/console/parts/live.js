@@ -2,7 +2,7 @@
 // last response and its age.
 
 import { html, render } from '../lit-html/lit-html.js'
-import { ask } from '../core/api.js'
+import { ask, session } from '../core/api.js'
 import { distance, t } from '../core/text.js'
 import { trouble } from './bits.js'
 
@@ -68,6 +68,8 @@ customElements.define('pf-live', class extends HTMLElement {
   }
 
   #draw = () => {
+    // A response can arrive between a sign-out and the reload that follows it.
+    if (!session()) return
     const last = this.#last
     const { view, absent } = this.source
     const why = this.#problem ? trouble(this.#problem) : this.#isSlow() && t('live.slow')
