@@ -207,6 +207,9 @@ deny(['photo-1.jpg', 'site'])
 await eventually('the denylist is reloaded', () => server.ask('GET', 'denylist'), ({ rules }) => rules === 2)
 
 await check('denied pins are removed after a dry run and a typed confirmation', async () => {
+  await tab.visit(`pin?cid=${cidOf('site')}`)
+  await tab.sees('This content is on the denylist.')
+  equal(await page.getByRole('button', { name: 'Share' }).count(), 0)
   await tab.follow('Denylist')
   await tab.field('CID or path').fill(cidOf('site'))
   await tab.press('Check')

@@ -146,6 +146,20 @@ await check('a sign-out cancels the upload, and leaves nothing for the next cust
   ok(!/private|alice/.test(await page.evaluate(() => JSON.stringify([document.body.outerHTML, localStorage, sessionStorage]))))
 })
 
+await check('a sign-out discards an upload that a reload has interrupted', async () => {
+  const unfinished = async () => (await server.ask('GET', 'unfinished-uploads?owner=bob')).uploads
+  await page.route('**/v1/**', route => route.request().method() === 'PATCH' ? undefined : route.continue())
+  await start('Choose files', 'private.txt')
+  await page.waitForFunction(() => Object.values(localStorage).join().includes('private.txt'))
+  tab.acceptsLeaving = true
+  await page.reload()
+  await page.unrouteAll({ behavior: 'ignoreErrors' })
+  equal((await unfinished()).length, 1)
+  await tab.press('Sign out')
+  await tab.signIn(tokens.bob)
+  same(await unfinished(), [])
+})
+
 await check('a preview is billed to the customer who looks at it', async () => {
   await start('Choose files', 'picture.svg')
   const { cid } = await pinned('bob', 'picture.svg')

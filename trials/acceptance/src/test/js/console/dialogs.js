@@ -1,15 +1,17 @@
 // Dialogs do what they say, and all pages agree. The API judges each result.
 
 import { once } from 'node:events'
+import { writeFileSync } from 'node:fs'
 import { createServer } from 'node:http'
 import { check, cidOf, equal, eventually, match, ok, same } from '../shared/checks.mjs'
 import { end, Tab } from './browser.js'
 import { judge } from './judge.js'
-import { Server, TOKEN } from './server.js'
+import { directory, Server, TOKEN } from './server.js'
 
 const PEERS = ['a', 'b', 'c']
 const settings = ['heartbeat=10m', 'replication.min=2', 'replication.max=3', 'webhooks.allowed-networks=127.0.0.1', 'webhooks.retries=1h']
-const server = await Server.start({ options: settings.flatMap(setting => ['--set', setting]) })
+writeFileSync(`${directory}/classes.yaml`, 'classes: {single: {replication: {min: 1, max: 1}}}\n')
+const server = await Server.start({ options: ['--config', 'classes.yaml', ...settings.flatMap(setting => ['--set', setting])] })
 for (const peer of PEERS) await server.beat(peer)
 for (const name of ['alice', 'bob', 'carol']) await server.ask('POST', 'owners', { name })
 
@@ -90,6 +92,56 @@ await check('a removal asks again if more pins match than were confirmed', async
   await tab.confirm('Remove: 14 pins', 'Remove')
   await tab.sees('14 done.')
   same((await requests('owner=bob')).map(one => one.name), ['draft, added later'])
+})
+
+await check('a bulk job keeps to the pins and versions that were confirmed', async () => {
+  await server.ask('POST', 'owners', { name: 'erin' })
+  await pin('erin', ['memo-0', 'memo-1', 'other'])
+  const patch = async (name, change) => server.ask('PATCH', `requests/${(await requests(`owner=erin&name=${name}`))[0].id}`, change)
+  await tab.visit('pins?owner=erin&q=memo')
+  await page.getByRole('checkbox').first().check()
+  await tab.press('Edit')
+  await tab.field('Minimum replicas').fill('1')
+  await patch('memo-0', { replication_min: 3 })
+  await tab.press('Continue')
+  await tab.confirm('Edit: 2 pins', 'Edit')
+  await eventually('the edit ends', newestJob, job => job.action === 'change' && job.state === 'done' && job.refusals[0]?.code === 'version_conflict')
+  same([await factors('owner=erin&name=memo-0'), await factors('owner=erin&name=memo-1')], [['3 3'], ['1 3']])
+  await tab.visit('pins?owner=erin&q=memo')
+  await tab.press('Remove')
+  await tab.field('Type 2').fill('2')
+  await patch('memo-0', { name: 'kept' })
+  await patch('other', { name: 'memo-2' })
+  await tab.confirm('Remove: 2 pins', 'Remove')
+  await eventually('the removal ends', newestJob, job => job.action === 'remove' && job.state === 'done')
+  same((await requests('owner=erin')).map(one => one.name).sort(), ['kept', 'memo-2'])
+})
+
+await check('a change of the class or of the site warns first', async () => {
+  await tab.visit('owner?name=erin')
+  await tab.press('Change class')
+  await page.locator('dialog [name=class]').selectOption('single')
+  await tab.press('Save')
+  await tab.sees('Replicas above the new maximum will be unpinned.')
+  await judge(tab, 'class-warning')
+  await tab.confirm('Change class: 2 pins', 'Cancel')
+  await tab.press('Cancel')
+  ok(!(await server.ask('GET', 'owners/erin')).class)
+  await server.ask('PATCH', 'owners/erin/gateway', { host: 'erin.invalid', site: 'kept' })
+  await tab.visit(`pin?cid=${cidOf('memo-0')}`)
+  await tab.press('Edit')
+  await tab.field('Name').fill('former site')
+  await tab.press('Save')
+  await tab.sees('This pin is a version of the site.')
+  await tab.confirm('Rename', 'Cancel')
+  await tab.press('Cancel')
+  await tab.press('Remove')
+  await tab.sees('This pin is a version of the site.')
+  await tab.confirm('Remove', 'Cancel')
+  equal(await server.count('owner=erin&name=kept'), 1)
+  await server.ask('DELETE', 'owners/erin?with-pins=true')
+  await eventually('the pins are removed', () => server.count(`owner=*&cid=${cidOf('memo-0')},${cidOf('other')}`), count => count === 0)
+  await settle()
 })
 
 await check('the removal of an owner is bound to its number of pins', async () => {

@@ -3989,6 +3989,15 @@ paths:
                   description: |-
                     The `total` of a dry run with `filter` or `failing`. The job acts on no more pins. If more older requests
                     match the filter by now, the response is 409 with `selection_changed`.
+                with_versions:
+                  type: boolean
+                  description: In a dry run with `filter` or `requests`, also return `versions`, unless more than 10,000 requests are selected.
+                versions:
+                  type: object
+                  additionalProperties: {type: integer}
+                  description: |-
+                    The confirmed version of each request, by ID. The job skips other requests. It rejects the change or removal
+                    of a request that has another version, with `version_conflict`.
                 requests:
                   type: array
                   items:
@@ -4021,6 +4030,9 @@ paths:
                   total: {type: integer}
                   exact: {type: boolean}
                   as_of: {type: string, format: date-time}
+                  versions:
+                    type: object
+                    additionalProperties: {type: integer}
         "202":
           description: The job was stored and runs in the background.
           content:

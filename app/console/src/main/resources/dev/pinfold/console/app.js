@@ -1,7 +1,7 @@
 // The application frame: session, navigation and routing.
 
 import { html, nothing, render } from './lit-html/lit-html.js'
-import { identify, isOperator, kept, session, signOut } from './core/api.js'
+import { abandoned, identify, isOperator, kept, session, signOut } from './core/api.js'
 import { here, link } from './core/place.js'
 import { language, LANGUAGES, t, word } from './core/text.js'
 import { button, heading, trouble } from './parts/bits.js'
@@ -110,7 +110,9 @@ async function forgetSession () {
   document.body.hidden = true
   const stopping = []
   dispatchEvent(new CustomEvent('signout', { detail: stopping }))
-  await Promise.race([Promise.allSettled(stopping), new Promise(resolve => setTimeout(resolve, AGAIN_MS))])
+  const discarding = Promise.allSettled(stopping).then(() =>
+    Promise.allSettled(abandoned.map(async upload => (await import('./core/tus.js')).discard(upload))))
+  await Promise.race([discarding, new Promise(resolve => setTimeout(resolve, AGAIN_MS))])
   history.replaceState(null, '', location.pathname)
   location.reload()
 }

@@ -126,7 +126,7 @@ class NodeOnCqlTest {
 
       Jobs jobs = node.leader().jobs();
       jobs.begin(
-          new Order(Action.REMOVE, new Order.Matching(drafts, Instant.now()), SpecEdit.NONE),
+          new Order(Action.REMOVE, new Order.Matching(drafts, Instant.now()), SpecEdit.NONE, null),
           new Job.Origin("operator", 0, ""));
       while (jobs.all().getFirst().state() == Job.State.RUNNING) {
         Thread.sleep(100);
@@ -257,8 +257,8 @@ class NodeOnCqlTest {
     }
   }
 
-  /// Waits for the work after a change to end: sweeps, cache fills and a scan of the backlog.
-  /// A slow machine polls less often, so it cannot raise the rate that remains.
+  /// Waits for the work after a change to end: sweeps, cache fills and a scan of the backlog. A
+  /// slow machine polls less often, so it cannot raise the rate that remains.
   private static void awaitRate(TestNode node, int perSecond) {
     Poll.every(1, Duration.ofMinutes(4))
         .until(
@@ -310,11 +310,10 @@ class NodeOnCqlTest {
         // A counter that is still at nothing has only its type.
         assertTrue(
             lines.stream()
-                .anyMatch(
-                    line ->
-                        line.startsWith(name + "{")
-                            || line.startsWith(name + " ")
-                            || line.startsWith("# TYPE " + name + " ")),
+                .anyMatch(line ->
+                    line.startsWith(name + "{")
+                        || line.startsWith(name + " ")
+                        || line.startsWith("# TYPE " + name + " ")),
             name + " is not in the scrape");
       }
       assertTrue(

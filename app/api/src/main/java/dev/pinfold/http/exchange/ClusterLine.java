@@ -27,9 +27,10 @@ import org.jspecify.annotations.Nullable;
 /// Parses pins in IPFS Cluster's export format, including that of versions before 1, where CIDs are
 /// objects and types are numbers. Missing fields take IPFS Cluster's defaults. Values that IPFS
 /// Cluster would accept but could not use are rejected.
+///
 /// @param overrides values that replace those in the input
 /// @param undated supplies a creation time for each pin that has no timestamp. A whole file must
-///     not share one millisecond, because a list page reads all requests of a millisecond
+///   not share one millisecond, because a list page reads all requests of a millisecond
 public record ClusterLine(Overrides overrides, InstantSource undated) {
 
   private static final int REPLICATION_MAX = 10_000;
@@ -60,6 +61,7 @@ public record ClusterLine(Overrides overrides, InstantSource undated) {
           "meta");
 
   /// Operator-supplied values that replace those in the input.
+  ///
   /// @param replicationMin 0 to keep the input's value
   /// @param replicationMax 0 to keep the input's value
   /// @param allocations empty to keep the input's value
@@ -76,12 +78,14 @@ public record ClusterLine(Overrides overrides, InstantSource undated) {
   }
 
   /// Parses one line.
+  ///
   /// @throws ProblemException if it is invalid, with the position of the error
   public Imported parse(byte[] line) {
     return parse(Json.parse(line).asObject(), new IgnoredInput());
   }
 
   /// Parses one JSON object.
+  ///
   /// @throws ProblemException if it is invalid, with the position of the error
   Imported parse(JsonObject pin, IgnoredInput ignored) {
     Cid cid = cid(pin, "cid");
@@ -135,6 +139,7 @@ public record ClusterLine(Overrides overrides, InstantSource undated) {
   }
 
   /// Builds a pin from parsed parts.
+  ///
   /// @param made the creation time; null if unknown
   /// @param min 0 to derive the factor from the allocations
   Imported pin(
@@ -296,7 +301,7 @@ public record ClusterLine(Overrides overrides, InstantSource undated) {
       value = link.optional("/");
     }
     String text = value == null ? "" : value.asText();
-    return text.isEmpty() ? null : Cid.parse(text);
+    return text.isEmpty() ? null : IpfsLink.cid(text);
   }
 
   private static String text(JsonObject pin, String name) {

@@ -83,6 +83,7 @@ final class TextLines {
   private static final Pattern LIKE_CID = Pattern.compile("[A-Za-z0-9_-]{40,}|bafkq[a-z2-7]+");
 
   private static final Pattern SEPARATOR = Pattern.compile("[,;|\t]");
+  private static final Pattern EMPTY_ROW = Pattern.compile("[,;|\\s]++");
 
   private static final Pattern HAS_CID = Pattern.compile("(?<![\\w-])[\\w-]{40,}(?![\\w-])");
 
@@ -216,6 +217,17 @@ final class TextLines {
         defer(row, known, to);
       }
       return;
+    }
+    if (!amongJson && EMPTY_ROW.matcher(row.text()).matches()) {
+      return;
+    }
+    if (!amongJson && isOpen(row.text()) && mayBeHeader(document)) {
+      throw new ProblemException(
+          Problem.of(
+                  Problem.Kind.INVALID,
+                  ErrorCodes.UNKNOWN_LINE_FORMAT,
+                  "The header has a quotation mark that is not closed.")
+              .with("line", row.line()));
     }
     Listed pin = line(row);
     if (pin == null && PROGRESS.matcher(row.text().strip()).matches()) {
@@ -545,7 +557,7 @@ final class TextLines {
         || (text.indexOf('/') >= 0
             && text.indexOf(' ') < 0
             && !SEPARATOR.matcher(text).find()
-            && LIKE_CID.matcher(IpfsLink.plain(text)).matches());
+            && LIKE_CID.matcher(IpfsLink.plain(text).split("/", 2)[0]).matches());
   }
 
   /// Parses the cell to be sure, because file digests look like CIDs.

@@ -116,6 +116,33 @@ class JobsTest {
   }
 
   @Test
+  void versions_requestsChangedAfterTheDryRun_areNotOverwrittenOrRemoved() {
+    JsonNode pins = server.get("/v1/pins?owner=alice&limit=3").json().path("pins");
+    String[] ids = pins.valueStream().map(pin -> pin.path("id").asText()).toArray(String[]::new);
+    edit(ids[0], "{'add_tags':['draft']}");
+    edit(ids[1], "{'add_tags':['draft']}");
+    String filter = "'filter':'owner=alice&tag=draft'";
+    String change = "{'action':'change','change':{'priority':'low'},";
+    JsonNode counted = order(change + filter + ",'dry_run':true,'with_versions':true}").json();
+    String versions = ",'versions':" + counted.path("versions") + "}";
+    edit(ids[0], "{'priority':'high'}");
+    edit(ids[2], "{'add_tags':['draft']}");
+
+    assertEquals("done 1 1 1", run(change + filter + versions));
+    assertEquals(1, count("owner=alice&priority=high"));
+    assertEquals(1, count("owner=alice&priority=low"));
+    // A change that is already in place is no conflict.
+    assertEquals("done 1 0 0", run(change + "'requests':['" + ids[1] + "']" + versions));
+    assertEquals("done 0 1 2", run("{'action':'remove'," + filter + versions));
+    assertEquals(3, count("owner=alice&tag=draft"));
+  }
+
+  private void edit(String id, String json) {
+    Answer answer = server.patch("/v1/requests/" + id, json.replace('\'', '"'));
+    assertEquals(200, answer.status(), answer::body);
+  }
+
+  @Test
   void aChangeKeepsIdsTimesAndAllThatItDoesNotName() {
     JsonNode before = server.get("/v1/pins?owner=*&limit=1000").json();
     assertEquals(

@@ -256,6 +256,10 @@ class PinListsTest {
         ("Name;CID;Gr\u00f6\u00dfe\na;" + MUSIC + ";1\n").getBytes(StandardCharsets.ISO_8859_1);
     assertEquals(
         "not_utf8", assertThrows(ProblemException.class, () -> read(latin, null)).problem().code());
+    String unclosed = "\"cid,name,previous\n" + MUSIC + ",a," + NOTES + "\n";
+    assertEquals(
+        "unknown_line_format",
+        assertThrows(ProblemException.class, () -> read(unclosed)).problem().code());
   }
 
   @Test
@@ -263,6 +267,10 @@ class PinListsTest {
     String url = "https://gateway.example/ipfs/" + MUSIC + "?filename=a";
     assertEquals(List.of(MUSIC), cids(read(url + "\n")));
     assertEquals(List.of("song"), names(read(url + ",song\n,\n")));
+    assertEquals(List.of(MUSIC), cids(read("{\"cid\":\"" + url + "\"}\n")));
+    assertEquals(
+        "Invalid CID: expected a CID, not a path",
+        unusable(read("ipfs://" + MUSIC + "/index.html\n")).getFirst().problem().message());
   }
 
   @Test

@@ -5,6 +5,7 @@ import dev.pinfold.cli.command.ExitCode;
 import dev.pinfold.cli.command.Json;
 import dev.pinfold.cli.command.Output;
 import dev.pinfold.node.Server;
+import dev.pinfold.node.config.Endpoint;
 import dev.pinfold.node.config.NodeConfig;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -107,11 +108,14 @@ public final class DemoCommand implements Callable<Integer> {
       settings.putIfAbsent("ipfs.add-api", demo.startDaemons().toString());
       if (!node.read().gateway().endpoint().enabled() && !settings.containsKey("gateway.listen")) {
         // The console needs the gateway's address before the server starts.
-        String address = freeAddress();
-        settings.put("gateway.listen", address);
-        if (node.read().ipfs().gatewayUrl() == null) {
-          settings.put("ipfs.gateway-url", "http://" + address);
-        }
+        settings.put("gateway.listen", freeAddress());
+      }
+      NodeConfig config = NodeConfig.read(node.file(), settings);
+      Endpoint endpoint = config.gateway().endpoint();
+      if (config.ipfs().gatewayUrl() == null
+          && endpoint.enabled()
+          && endpoint.listen().port() != 0) {
+        settings.put("ipfs.gateway-url", endpoint.localUrl());
       }
       try (Server server = Server.start(NodeConfig.read(node.file(), settings), 0)) {
         int pins = demo.replicate(server, server.owners().ensure(OWNER));

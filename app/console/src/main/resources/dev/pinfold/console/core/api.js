@@ -31,10 +31,15 @@ export const may = right => RIGHTS.indexOf(session()?.suspended ? 'read' : sessi
 /** A token that is limited to storage classes cannot start jobs. */
 export const mayStartJobs = () => may('pin') && !session().classes?.length
 
+/** The unfinished uploads of a session that has ended in this tab. Their URLs work without a session, so they are no longer stored. */
+export const abandoned = []
+
 function remember (who) {
   if (JSON.stringify(who) === JSON.stringify(session())) return
-  // The URLs of unfinished uploads work without a session.
-  if (who?.key !== session()?.key) kept.set('uploads', [])
+  if (who?.key !== session()?.key) {
+    abandoned.push(...kept.get('uploads') ?? [])
+    kept.set('uploads', [])
+  }
   kept.set('session', who)
   dispatchEvent(new Event('session'))
 }

@@ -15,7 +15,7 @@ function report (told, { dry, owner }) {
   const last = told.at(-1)
   const refusals = told.slice(0, -1).map(({ refused }, id) => ({ ...refused, code: refused.reason, id }))
   return card(dry ? t('import.checked') : t('import.ended'), html`
-    ${last.done ? '' : html`<p class="notice">${t('import.broken', last)} ${trouble(last)}</p>`}
+    ${last.done ? '' : html`<p class="notice">${last.lines ? t('import.broken', last) : ''} ${trouble(last)}</p>`}
     ${last.unused_columns ? html`<p class="notice">${t('import.unnamed', { columns: last.unused_columns.join(', ') })}</p>` : ''}
     ${last.ignored ? html`<p class="notice">${t('import.ignored', { names: last.ignored.join(', ') })}</p>` : ''}
     ${facts([

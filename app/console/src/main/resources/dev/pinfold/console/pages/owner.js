@@ -2,18 +2,24 @@ import { html } from '../lit-html/lit-html.js'
 import { ask, change, path } from '../core/api.js'
 import { link } from '../core/place.js'
 import { t, word } from '../core/text.js'
-import { button, card, chips, facts, heading, ownerLink, quiet, text, time } from '../parts/bits.js'
+import { button, card, chips, copies, facts, heading, ownerLink, quiet, text, time } from '../parts/bits.js'
 import { choice, dialog, editDialog, field, tick, typedDialog } from '../parts/form.js'
+import { pinCount } from '../parts/job.js'
 import { live } from '../parts/live.js'
 import { ownerField } from '../parts/owner-field.js'
 import { statesOf, stateTiles } from '../parts/summaries.js'
 import { tokenCard } from '../parts/tokens.js'
 import { figures, quota, quotaFields } from './owners.js'
 
-const settingsDialog = (owner, title, content, body) => editDialog(title, content, { target: path`owners/${owner.name}`, version: owner.version, body })
+const settingsDialog = (owner, title, content, body, confirm) => editDialog(title, content, { target: path`owners/${owner.name}`, version: owner.version, body, confirm })
 
 const edit = owner => settingsDialog(owner, t('quota'), [quotaFields(owner), tick('suspended', t('owner.suspend'), owner.suspended)],
   typed => ({ ...quota(typed), suspended: Boolean(typed.suspended) }))
+
+/** @param {object} [target] the new class; undefined for none */
+const confirmClass = (owner, target) => dialog(`${t('class.change')}: ${pinCount(owner.requests.total, true)}`, html`
+  ${facts([[t('class'), text(target?.name ?? t('class.none'))], [t('copies'), target && copies(target)]])}
+  <p class="notice">${t('class.warning')} ${t('copies.warning')}</p>`, { label: t('class.change'), kind: 'danger', act () {} })
 
 async function changeClass (owner) {
   const { classes } = await ask('GET', 'classes')
@@ -21,11 +27,11 @@ async function changeClass (owner) {
   const names = [...new Set([...classes.map(one => one.name), owner.class].filter(Boolean))]
   return settingsDialog(owner, t('class'), html`
     ${choice('class', t('class'), owner.class, [['', t('class.none')], ...names.map(name => [name, name])])}
-    ${quiet(t('class.warning'))}
     <div role="group" aria-label=${t('class.allowed')}>
       <p>${t('class.allowed')}</p>
       ${names.map(name => tick(`allow ${name}`, text(name), owner.allowed_classes?.includes(name)))}
-    </div>`, typed => ({ class: typed.class, allowed_classes: names.filter(name => typed[`allow ${name}`]) }))
+    </div>`, typed => ({ class: typed.class, allowed_classes: names.filter(name => typed[`allow ${name}`]) }),
+  changed => changed.class === undefined || !owner.requests.total || confirmClass(owner, classes.find(one => one.name === changed.class)))
 }
 
 const PERIODS = ['warm_after', 'cold_after']

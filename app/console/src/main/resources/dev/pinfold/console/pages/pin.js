@@ -3,7 +3,7 @@ import { repeat } from '../lit-html/directives/repeat.js'
 import { path, query } from '../core/api.js'
 import { link } from '../core/place.js'
 import { number, size, t, word } from '../core/text.js'
-import { ago, badge, button, card, chips, copyable, facts, heading, ownerLink, pairs, peerLink, quiet, reason, text, time } from '../parts/bits.js'
+import { ago, badge, button, card, chips, copies, copyable, facts, heading, ownerLink, pairs, peerLink, quiet, reason, text, time } from '../parts/bits.js'
 import { live } from '../parts/live.js'
 import { changeRequest, removeRequest } from '../parts/pin-forms.js'
 import { sharing } from '../parts/sharing.js'
@@ -11,9 +11,6 @@ import { explanation, hasFailed, requestBadge, retryButton } from '../parts/summ
 import { actions, PAGE, table } from '../parts/table.js'
 
 const PLACEMENTS_MAX = 200
-
-const copies = ({ replication_min: min, replication_max: max }) =>
-  min < 0 ? t('copies.everywhere') : min === max ? number(min) : `${min}–${max}`
 
 const requestView = request => html`
   <article>
@@ -86,8 +83,8 @@ const eventTable = ({ events }) => table(events, [
   [t('details'), event => text(event.details || event.request || ''), 'wide']
 ])
 
-const linkActions = ([{ url, expires_at: expires }, { cid, requests }, { kinds }]) =>
-  html`<div class="bar">${sharing({ url, expires }, requests.find(request => request.name)?.name ?? '', kinds[cid] === 'directory')}</div>`
+const linkActions = ([{ url, expires_at: expires }, { cid, state, requests }, { kinds }]) =>
+  state === 'unavailable' ? '' : html`<div class="bar">${sharing({ url, expires }, requests.find(request => request.name)?.name ?? '', kinds[cid] === 'directory')}</div>`
 
 export default ({ cid }) => html`
   ${heading(t('pin'), live([path`pins/${cid}/link`, path`pins/${cid}`, `root-kinds?${query({ cid })}`], linkActions, { seconds: 15, absent: html`` }),

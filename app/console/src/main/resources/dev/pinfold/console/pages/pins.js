@@ -83,7 +83,8 @@ function list (filter, empty) {
       }
       return html`<input type="checkbox" aria-label=${label} .checked=${requests.every(({ id }) => chosen.has(id))} @change=${choose}>`
     }
-    const selection = chosen.size ? [t('chosen', { count: chosen.size }), { requests: [...chosen] }] : [t('matching'), { filter }]
+    const versions = Object.fromEntries(page.pins.filter(({ id }) => chosen.has(id)).map(({ id, version }) => [id, version]))
+    const selection = chosen.size ? [t('chosen', { count: chosen.size }), { requests: [...chosen], versions }] : [t('matching'), { filter }]
     return html`
       ${mayStartJobs() && page.pins.length ? bulk(...selection) : ''}
       ${sortable(page.pins, shown => [

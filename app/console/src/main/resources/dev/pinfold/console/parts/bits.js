@@ -3,7 +3,7 @@
 import { html, render } from '../lit-html/lit-html.js'
 import { ask, isOperator, may, path } from '../core/api.js'
 import { link, sharesOrigin } from '../core/place.js'
-import { date, distance, size, t, word } from '../core/text.js'
+import { date, distance, number, size, t, word } from '../core/text.js'
 
 const SAID_MS = 8_000
 
@@ -22,6 +22,9 @@ export const ago = value => value ? html`<time datetime=${value} title=${date(va
 export const badge = status => html`<span class="badge" data-status=${status}>${word('status', status)}</span>`
 
 export const reason = error => error ? html`<bdi class="reason clamp" title=${error}>${error}</bdi>` : ''
+
+export const copies = ({ replication_min: min, replication_max: max }) =>
+  min < 0 ? t('copies.everywhere') : min === max ? number(min) : `${min}–${max}`
 
 export const short = id => id.length > 20 ? `${id.slice(0, 10)}…${id.slice(-7)}` : id
 

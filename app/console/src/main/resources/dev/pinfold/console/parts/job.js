@@ -29,13 +29,13 @@ const effects = ({ replication_min: min, replication_max: max, expire_at: expire
   ${expires ? html`<p class="notice">${t('expires.warning')}</p>` : ''}`
 
 /**
- * Shows how many pins a job would affect, and starts the job if the user confirms. The server holds the job to that number, and
- * if more pins match by then, the user is asked again. To remove several pins, the user must type their number.
+ * Shows how many pins a job would affect, and starts the job if the user confirms. The server holds the job to those pins and
+ * their versions. If more pins match by then, the user is asked again. To remove several pins, the user must type their number.
  *
  * @returns {Promise<boolean>} whether the job was started
  */
 export async function propose (order, isRecount = false) {
-  const counted = await ask('POST', 'jobs', { body: JSON.stringify({ ...order, dry_run: true }) })
+  const counted = await ask('POST', 'jobs', { body: JSON.stringify({ ...order, dry_run: true, with_versions: order.filter ? true : undefined }) })
   const label = word('action', order.action)
   if (!counted.total) return dialog(label, html`<p>${t('pins.none')}</p>`)
   const many = order.failing ? t('copies.count', { count: counted.total }) : pinCount(counted.total, counted.exact)
@@ -53,7 +53,7 @@ export async function propose (order, isRecount = false) {
     kind: removes ? 'danger' : 'primary',
     async act () {
       try {
-        await change('POST', 'jobs', { ...order, as_of: counted.as_of, total })
+        await change('POST', 'jobs', { versions: counted.versions, ...order, as_of: counted.as_of, total })
         go('jobs')
       } catch (problem) {
         hasChanged = problem.code === 'selection_changed'

@@ -1,7 +1,7 @@
 // Dialogs that add, change and remove pins.
 
 import { html } from '../lit-html/lit-html.js'
-import { change, isOperator, path, session } from '../core/api.js'
+import { ask, change, isOperator, path, session } from '../core/api.js'
 import { pastedPins } from '../core/cids.js'
 import { go } from '../core/place.js'
 import { t, word } from '../core/text.js'
@@ -72,12 +72,18 @@ export const addPins = owner => dialog(t('pins.add'), html`
 /** The default factor, 0, may be lower than the current one. */
 const mayLoseReplicas = ({ replication_max: before }, { replication_max: after }) => after >= 0 && (before < 0 || after < before)
 
+const isSite = async ({ owner, name }) => Boolean(name) && (await ask('GET', path`owners/${owner}/gateway`)).site === name
+
+const siteWarning = () => html`<p class="notice">${t('site.warning')}</p>`
+
+const warn = (label, warning) => dialog(label, warning, { label, kind: 'danger', act () {} })
+
 export const changeRequest = request => editDialog(t('action.change'), [field('name', t('name'), request.name), specFields(request)], {
   target: path`requests/${request.id}`,
   version: request.version,
   body: typed => edit(typed, request),
-  confirm: changed => !mayLoseReplicas(request, changed) ||
-    dialog(t('copies.lower'), html`<p class="notice">${t('copies.warning')}</p>`, { label: t('copies.lower'), kind: 'danger', act () {} })
+  confirm: async changed => (!mayLoseReplicas(request, changed) || await warn(t('copies.lower'), html`<p class="notice">${t('copies.warning')}</p>`)) &&
+    (changed.name === undefined || !await isSite(request) || warn(t('site.rename'), siteWarning()))
 })
 
 export const changeMany = selection => dialog(t('action.change'), html`
@@ -89,8 +95,8 @@ export const changeMany = selection => dialog(t('action.change'), html`
   act: typed => propose({ action: 'change', ...selection, change: edit(typed) })
 })
 
-export const removeRequest = request => dialog(t('action.remove'), html`
-  <p><b>${text(request.name || request.cid)}</b></p><p>${t('remove.warning')}</p>`, {
+export const removeRequest = async request => dialog(t('action.remove'), html`
+  <p><b>${text(request.name || request.cid)}</b></p><p>${t('remove.warning')}</p>${await isSite(request) ? siteWarning() : ''}`, {
   label: t('action.remove'),
   kind: 'danger',
   async act () {

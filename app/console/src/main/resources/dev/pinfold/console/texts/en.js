@@ -217,6 +217,8 @@ export default {
   'copies.count': { one: '{count} replica', other: '{count} replicas' },
   'copies.waiting': 'Pending replicas',
   'copies.failed': 'Replicas with errors',
+  'site.rename': 'Rename',
+  'site.warning': 'This pin is a version of the site. Without it, the site serves the newest other pin with this name, or goes offline.',
   'copies.lower': 'Lower the maximum',
   'copies.warning': 'Replicas above the new maximum will be unpinned.',
   'priority': 'Priority',

@@ -84,7 +84,9 @@ final class JobPage {
     List<PinRequest> counted = new ArrayList<>();
     for (PinRequest request : page.requests()) {
       // Not by the query: it goes by the times of ids, which may run ahead of the clock.
-      if (request.created().isAfter(matching.asOf()) || counted.size() >= left) {
+      if (request.created().isAfter(matching.asOf())
+          || !order.includes(request)
+          || counted.size() >= left) {
         skip(
             request.cid(),
             ErrorCodes.SELECTION_CHANGED,
@@ -107,7 +109,11 @@ final class JobPage {
 
   private void chosen(List<RequestId> ids) {
     List<PinRequest> there =
-        ids.stream().map(services.store()::request).filter(Objects::nonNull).toList();
+        ids.stream()
+            .map(services.store()::request)
+            .filter(Objects::nonNull)
+            .filter(order::includes)
+            .toList();
     skipped += ids.size() - there.size();
     touch(there);
   }
@@ -151,7 +157,24 @@ final class JobPage {
   }
 
   private void touch(List<PinRequest> requests) {
-    requests.stream().collect(Collectors.groupingBy(PinRequest::owner)).forEach(this::touch);
+    List<PinRequest> unchanged = new ArrayList<>();
+    for (PinRequest request : requests) {
+      if (hasConflict(request)) {
+        refuse(
+            request.cid(), ErrorCodes.VERSION_CONFLICT, "the pin has changed since it was counted");
+      } else {
+        unchanged.add(request);
+      }
+    }
+    unchanged.stream().collect(Collectors.groupingBy(PinRequest::owner)).forEach(this::touch);
+  }
+
+  /// A change that has no effect overwrites nothing. That includes a page that is repeated.
+  private boolean hasConflict(PinRequest request) {
+    return order.versionOf(request) != request.version()
+        && (order.action() == Action.REMOVE
+            || (order.action() == Action.CHANGE
+                && !order.edit().apply(request.spec()).equals(request.spec())));
   }
 
   private void touch(int owner, List<PinRequest> hers) {
@@ -197,9 +220,15 @@ final class JobPage {
         skipExisting(cids.get(i));
       } else if (problem.code().equals(needless)) {
         skip(cids.get(i), ErrorCodes.NOT_PINNED, "the pin no longer exists");
-      } else if (refused++ < REFUSALS_MAX) {
-        refusals.add(new Job.Refusal(cids.get(i), problem.code(), problem.message()));
+      } else {
+        refuse(cids.get(i), problem.code(), problem.message());
       }
+    }
+  }
+
+  private void refuse(Cid cid, String code, String reason) {
+    if (refused++ < REFUSALS_MAX) {
+      refusals.add(new Job.Refusal(cid, code, reason));
     }
   }
 

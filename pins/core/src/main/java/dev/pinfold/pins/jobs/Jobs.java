@@ -5,7 +5,9 @@ import dev.pinfold.base.PeriodicTask;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.base.access.Actor;
+import dev.pinfold.model.PinRequest;
 import dev.pinfold.model.PlacementStatus;
+import dev.pinfold.model.RequestId;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.RequestQuery;
@@ -14,6 +16,7 @@ import dev.pinfold.pins.background.StoreFailures;
 import dev.pinfold.pins.records.RecordKind;
 import dev.pinfold.pins.records.RecordTable;
 import dev.pinfold.pins.service.AuditEvent;
+import dev.pinfold.pins.service.RequestSearch;
 import dev.pinfold.pins.service.RestoreMark;
 import dev.pinfold.pins.service.Services;
 import dev.pinfold.pins.state.StateJson;
@@ -31,6 +34,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Stores bulk jobs and runs them round-robin, one page at a time. A job resumes after a restart or
@@ -43,6 +47,7 @@ public final class Jobs implements AutoCloseable {
   private static final System.Logger LOG = System.getLogger(Jobs.class.getName());
 
   private static final int COUNT_MAX = 100_000;
+  private static final int LIST_PAGE = 1_000;
 
   /// Running jobs of one owner, and of all operators.
   private static final int OWN_MAX = 4;
@@ -107,6 +112,29 @@ public final class Jobs implements AutoCloseable {
 
   private PinStore.Tally count(Order.Matching matching, RequestQuery query) {
     return new StateSearch(services).count(query, matching.state(), COUNT_MAX);
+  }
+
+  /// Returns the versions of the requests that a filter or a list selects, by ID. Returns null for
+  /// other selections, and if there are more than `max`.
+  public @Nullable Map<String, Long> versions(Order.Selection selection, int max) {
+    List<PinRequest> found = new ArrayList<>();
+    if (selection instanceof Order.Chosen(List<RequestId> ids)) {
+      ids.stream().map(services.store()::request).filter(Objects::nonNull).forEach(found::add);
+    } else if (selection instanceof Order.Matching matching) {
+      RequestId behind = null;
+      do {
+        RequestSearch.Page page =
+            new StateSearch(services).list(matching.query(), matching.state(), LIST_PAGE, behind);
+        found.addAll(page.requests());
+        behind = page.next();
+      } while (behind != null && found.size() <= max);
+    } else {
+      return null;
+    }
+    return found.size() > max
+        ? null
+        : found.stream()
+            .collect(Collectors.toMap(one -> one.id().toString(), PinRequest::version, Math::max));
   }
 
   /// Returns the number of pins that a job states, which is never more than was confirmed.

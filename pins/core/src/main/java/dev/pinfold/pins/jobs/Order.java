@@ -4,18 +4,38 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import dev.pinfold.model.Cid;
+import dev.pinfold.model.PinRequest;
 import dev.pinfold.model.RequestId;
 import dev.pinfold.pins.RequestQuery;
 import dev.pinfold.pins.service.SpecEdit;
 import dev.pinfold.pins.states.RequestState;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// The specification of a job. The component names are part of the stored format.
 ///
 /// @param edit the change for [Action#CHANGE]; for [Action#ADD], it is applied to the default spec
-public record Order(Action action, Selection selection, SpecEdit edit) {
+/// @param versions the confirmed requests with their versions, by ID. The job acts on no other
+///   request or version. Null if the caller has not listed them
+public record Order(
+    Action action,
+    Selection selection,
+    SpecEdit edit,
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Map<String, Long> versions) {
+
+  /// Returns whether a request was confirmed, in any version.
+  boolean includes(PinRequest request) {
+    return versions == null || versions.containsKey(request.id().toString());
+  }
+
+  /// Returns the confirmed version of a request, or else its current one.
+  long versionOf(PinRequest request) {
+    return versions == null
+        ? request.version()
+        : versions.getOrDefault(request.id().toString(), request.version());
+  }
 
   /// The pins of a job.
   @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, include = JsonTypeInfo.As.WRAPPER_OBJECT)

@@ -1,6 +1,8 @@
 package dev.pinfold.http.admin.owners;
 
 import dev.pinfold.base.ErrorCodes;
+import dev.pinfold.base.Problem;
+import dev.pinfold.base.ProblemException;
 import dev.pinfold.http.Exchange;
 import dev.pinfold.http.admin.support.Audit;
 import dev.pinfold.http.admin.support.GatewayLinks;
@@ -22,6 +24,7 @@ import dev.pinfold.pins.egress.EgressLedger;
 import dev.pinfold.pins.egress.EgressWarnings;
 import dev.pinfold.pins.egress.GatewaySettings;
 import dev.pinfold.pins.egress.OwnerGateways;
+import dev.pinfold.pins.rules.PinRules;
 import dev.pinfold.pins.service.AuditEvent;
 import dev.pinfold.pins.service.Owner;
 import dev.pinfold.pins.service.Services;
@@ -209,6 +212,10 @@ public final class OwnerGatewayResource {
             .toList();
     if (owners.isEmpty()) {
       throw Scope.notPinned(root);
+    }
+    if (services.pins().isDenied(root)) {
+      throw new ProblemException(
+          Problem.of(Problem.Kind.INVALID, ErrorCodes.CID_DENIED, PinRules.DENIED));
     }
     Optional<Integer> publisher =
         owners.stream().filter(owner -> !gateways.of(owner).restricted()).findFirst();

@@ -18,7 +18,9 @@ import dev.pinfold.pins.service.AuditEvent;
 import dev.pinfold.pins.service.Owner;
 import dev.pinfold.pins.service.Owners;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Serves the routes that start, show and stop jobs. An owner sees only its own jobs.
 public record JobsResource(Jobs jobs, Owners owners, EditJson edits, Audit audit) {
@@ -44,7 +46,11 @@ public record JobsResource(Jobs jobs, Owners owners, EditJson edits, Audit audit
     Order order = new OrderJson(body, scope, edits).read();
     if (body.bool("dry_run", false)) {
       PinStore.Tally tally = jobs.count(order.selection());
-      exchange.json(Json.document(json -> print(tally, order, json)));
+      Map<String, Long> versions =
+          body.bool("with_versions", false) && tally.count() <= OrderJson.LISTED_MAX
+              ? jobs.versions(order.selection(), OrderJson.LISTED_MAX)
+              : null;
+      exchange.json(Json.document(json -> print(tally, order, versions, json)));
       return;
     }
     String filter = body.text("filter", "", OrderJson.FILTER_CHARS_MAX);
@@ -112,10 +118,16 @@ public record JobsResource(Jobs jobs, Owners owners, EditJson edits, Audit audit
     audit.note(exchange, kind, origin.owner() == 0 ? null : origin.caller(), details.strip());
   }
 
-  private static void print(PinStore.Tally tally, Order order, JsonWriter json) {
+  private static void print(
+      PinStore.Tally tally, Order order, @Nullable Map<String, Long> versions, JsonWriter json) {
     json.beginObject().number("total", tally.count()).bool("exact", tally.exact());
     if (order.selection() instanceof Order.Matching matching) {
       json.text("as_of", Rfc3339.format(matching.asOf()));
+    }
+    if (versions != null) {
+      json.beginObject("versions");
+      versions.forEach(json::number);
+      json.endObject();
     }
     json.endObject();
   }

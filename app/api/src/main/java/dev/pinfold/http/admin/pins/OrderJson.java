@@ -16,6 +16,9 @@ import dev.pinfold.pins.service.Owner;
 import dev.pinfold.pins.service.SpecEdit;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -23,8 +26,8 @@ import org.jspecify.annotations.Nullable;
 record OrderJson(Members body, Scope scope, EditJson edits) {
 
   static final int FILTER_CHARS_MAX = 16 << 10;
+  static final int LISTED_MAX = 10_000;
 
-  private static final int LISTED_MAX = 10_000;
   private static final int WORD_CHARS_MAX = 255;
 
   Order read() {
@@ -42,7 +45,21 @@ record OrderJson(Members body, Scope scope, EditJson edits) {
           word,
           "a non-empty change for the action change, and no change for retry and remove");
     }
-    return new Order(action, selection, edit);
+    return new Order(action, selection, edit, body.has("versions") ? versions() : null);
+  }
+
+  private Map<String, Long> versions() {
+    Members versions = Members.of(body.object().required("versions").asObject());
+    Set<String> ids = versions.object().members().keySet();
+    if (ids.size() > LISTED_MAX) {
+      throw Members.invalid("$.versions", ids.size() + " fields", "up to " + LISTED_MAX);
+    }
+    return ids.stream()
+        .collect(
+            Collectors.toMap(
+                text -> id("$.versions", text).toString(),
+                text -> versions.number(text, 0, 0, Long.MAX_VALUE),
+                Math::min));
   }
 
   private Order.Selection selection(Action action) {
@@ -52,8 +69,9 @@ record OrderJson(Members body, Scope scope, EditJson edits) {
       return new Order.Added(owner.number(), listed("pins").map(OrderJson::named).toList());
     }
     if (body.has("requests")) {
-      beside("requests");
-      return new Order.Chosen(listed("requests").map(this::id).distinct().toList());
+      beside("requests", "versions", "with_versions");
+      return new Order.Chosen(
+          listed("requests").map(value -> id(value.place(), value.asText())).distinct().toList());
     }
     if (action == Action.RETRY && body.bool("failing", false)) {
       beside("failing", "peer", "total");
@@ -66,7 +84,7 @@ record OrderJson(Members body, Scope scope, EditJson edits) {
   }
 
   private Order.Matching matching() {
-    beside("filter", "as_of", "total");
+    beside("filter", "as_of", "total", "versions", "with_versions");
     Query filter = Query.parse(body.required("filter", FILTER_CHARS_MAX));
     for (String name : filter.names()) {
       // Lists ignore empty values, but here an unset script variable could remove every pin.
@@ -108,9 +126,9 @@ record OrderJson(Members body, Scope scope, EditJson edits) {
         PinSpecJson.cid(pin, "cid"), pin.text("name", "", PinSpecJson.NAME_CHARS_MAX));
   }
 
-  private RequestId id(JsonValue value) {
-    return RequestId.parse(value.asText())
+  private RequestId id(String place, String text) {
+    return RequestId.parse(text)
         .filter(id -> scope.has(id.owner()))
-        .orElseThrow(() -> Members.invalid(value.place(), value.asText(), "a pin request ID"));
+        .orElseThrow(() -> Members.invalid(place, text, "a pin request ID"));
   }
 }

@@ -91,7 +91,7 @@ public final class PinSpecJson {
       return IpfsLink.cid(text);
     } catch (ProblemException e) {
       throw Members.invalid(
-          members.object().place() + "." + name, text, "a CID: " + e.problem().message());
+          members.object().place() + "." + name, text, "a CID (" + e.problem().message() + ")");
     }
   }
 

@@ -120,7 +120,7 @@ public final class RequestFilter {
       try {
         cids.add(IpfsLink.cid(text));
       } catch (ProblemException e) {
-        throw Parameters.invalid("cid", text, "a CID: " + e.problem().message());
+        throw Parameters.invalid("cid", text, "a CID (" + e.problem().message() + ")");
       }
     }
     return cids;

@@ -128,7 +128,7 @@ public final class PeerCommand {
                   sum(placements, "pinned"),
                   sum(placements, "pin_queued", "pinning", "unpin_queued", "unpinning"),
                   sum(placements, "pin_error", "unpin_error"),
-                  SizeText.of(ipfs.path("free_bytes")),
+                  alive && hasDaemon ? SizeText.of(ipfs.path("free_bytes")) : "-",
                   output.time(peer.path("seen").asText()),
                   peer.path("agent_version").asText(),
                   ipfs.path("version").asText(),

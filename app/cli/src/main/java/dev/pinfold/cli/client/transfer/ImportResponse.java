@@ -27,6 +27,8 @@ final class ImportResponse {
           ErrorCodes.UNKNOWN_COMPRESSION,
           ErrorCodes.TOO_COMPRESSED,
           ErrorCodes.UNUSABLE_ARCHIVE,
+          ErrorCodes.NOT_UTF8,
+          ErrorCodes.UNKNOWN_LINE_FORMAT,
           ErrorCodes.UNKNOWN_COLUMN,
           ErrorCodes.NO_COLUMNS);
 
@@ -198,9 +200,8 @@ final class ImportResponse {
     if (dryRun) {
       forms
           .properties()
-          .forEach(
-              form ->
-                  output.line(String.format("  %,d %s", form.getValue().asLong(), form.getKey())));
+          .forEach(form ->
+              output.line(String.format("  %,d %s", form.getValue().asLong(), form.getKey())));
     }
     tell(output, count("unchanged"), "already existed and were left unchanged");
     tell(
