@@ -63,7 +63,7 @@ await check('the pin table is dense, and has sizes and CIDs to copy', async () =
   await tab.sees('25 MiB', tab.row('photo-58.jpg'))
   await tab.row('photo-58.jpg').getByRole('button', { name: 'Copy' }).click()
   equal(await clipboard(), cidOf('photo-58.jpg'))
-  ok((await tab.row('photo-58.jpg').boundingBox()).height < 40)
+  for (const name of ['photo-58.jpg', NAMES[3]]) ok((await tab.row(name).boundingBox()).height < 40)
   const elements = await page.locator('*').count()
   ok(elements < 600, `${elements} elements`)
 })

@@ -7,11 +7,14 @@ import { conditions, pinCount } from '../parts/job.js'
 import { live } from '../parts/live.js'
 import { actions, PAGE, pager, table } from '../parts/table.js'
 
+/** The usual text of a conflict refers to an open dialog. */
+const why = refusal => refusal.code === 'version_conflict' ? t('job.conflict') : trouble(refusal)
+
 /** Names the reasons, and lists the pins that the server has kept as examples. */
 const examples = (title, listed, count, otherwise) => html`
   <details>
-    <summary>${title} ${listed.length ? [...Map.groupBy(listed, one => one.code).values()].map(([first]) => trouble(first)) : otherwise}</summary>
-    ${listed.map(one => html`<p>${pinLink(one)} ${trouble(one)}</p>`)}
+    <summary>${title} ${listed.length ? [...Map.groupBy(listed, one => one.code).values()].map(([first]) => why(first)) : otherwise}</summary>
+    ${listed.map(one => html`<p>${pinLink(one)} ${why(one)}</p>`)}
     ${count > listed.length ? quiet(listed.length ? t('more', { count: count - listed.length }) : otherwise) : ''}
   </details>`
 

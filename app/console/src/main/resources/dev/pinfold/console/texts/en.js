@@ -244,6 +244,7 @@ export default {
   // Jobs
   'jobs.none': 'No jobs. A bulk operation on pins creates a job.',
   'jobs.first': 'Select pins',
+  'job.conflict': 'Someone else changed the pin in the meantime.',
   'job.about': 'This runs as a background job on the server. You can stop it later, and it continues if you close this page.',
   'job.done': '{done} done.',
   'job.skipped': '{skipped} skipped.',
