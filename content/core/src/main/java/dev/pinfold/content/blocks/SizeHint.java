@@ -166,7 +166,8 @@ public final class SizeHint {
     } catch (IOException _) {
       return null;
     } catch (ProblemException e) {
-      if (DaemonProblem.is(e, ErrorCodes.DAEMON_FAILED)) {
+      // Without a hint, the pin would fetch the whole DAG onto a disk that is already full.
+      if (DaemonProblem.is(e, ErrorCodes.DAEMON_FAILED) && !DaemonProblem.isDiskFull(e)) {
         return null;
       }
       throw e;
