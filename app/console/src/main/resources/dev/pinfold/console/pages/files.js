@@ -69,7 +69,7 @@ async function preview (content, type, length, name) {
   }
   if (!length || type.startsWith('image/')) return quiet(t('files.no_preview'))
   const { bytes } = await content.read(TEXT_BYTES_MAX, { headers: { Range: `bytes=0-${Math.min(length, TEXT_BYTES_MAX) - 1}` } })
-  // Media types do not tell which files are text.
+  // Many text files have a media type outside text/.
   if (!type.startsWith('text/') && !isText(bytes)) return quiet(t('files.no_preview'))
   return html`
     <pre class="source" tabindex="0" role="region" aria-label=${name}>${new TextDecoder().decode(bytes)}</pre>

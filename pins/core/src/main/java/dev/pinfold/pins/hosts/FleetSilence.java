@@ -29,7 +29,7 @@ public final class FleetSilence {
     this.inherited = lasts ? marked : Instant.MIN;
   }
 
-  /// Returns whether an earlier server has seen a peer fall silent after this heartbeat.
+  /// Returns whether an earlier server found the peer unresponsive after this heartbeat.
   public boolean followed(Instant heartbeat) {
     return !heartbeat.isAfter(inherited);
   }
