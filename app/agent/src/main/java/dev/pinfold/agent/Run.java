@@ -113,6 +113,12 @@ final class Run implements DiskBudget.Fetch {
     }
   }
 
+  /// Returns the size of the root block once [RootPinner] has pinned it for this item, or 0.
+  long rootBytes() {
+    Task.Root root = task.root;
+    return root != null && root.epoch() == item.epoch() ? root.bytes() : 0;
+  }
+
   Duration age() {
     return Duration.ofNanos(System.nanoTime() - startedNanos);
   }

@@ -123,7 +123,7 @@ final class Supervisor {
       return;
     }
     String progress = run.describe();
-    outbox.add(Acknowledgement.of(run.item, State.PINNING, progress));
+    outbox.add(Acknowledgement.of(run.item, State.PINNING, progress).withRoot(run.rootBytes()));
     if (age.compareTo(LOG_AFTER) >= 0) {
       String line = "pin in progress: cid=" + run.item.cid() + ": " + progress;
       throttle.say(run.stage.name(), more -> LOG.log(Level.INFO, line + more));

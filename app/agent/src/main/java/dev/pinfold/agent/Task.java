@@ -39,6 +39,12 @@ final class Task {
   /// Whether the content backup could not be read. It is used without the lock.
   volatile boolean restoreFailed;
 
+  /// The size of a root block that was pinned for the item of an epoch.
+  record Root(long epoch, long bytes) {}
+
+  /// Null until [RootPinner] has pinned the root. It is used without the lock.
+  volatile @Nullable Root root;
+
   Task(WorkItem item, long sequence) {
     this.item = item;
     this.stage = Stage.first(item);

@@ -64,6 +64,7 @@ final class Worker {
   private final LocalPins localPins;
   private final Unpinner unpinner;
   private final PinNarrower narrower;
+  private final RootPinner roots;
   private final OriginDialer dialer;
   private final WorkTable table;
   private final Outbox outbox;
@@ -104,6 +105,7 @@ final class Worker {
     this.localPins = new LocalPins(daemon, filter);
     this.unpinner = new Unpinner(daemon);
     this.narrower = new PinNarrower(daemon, filter);
+    this.roots = new RootPinner(daemon, outbox);
     this.dialer = dialer;
     this.table = table;
     this.outbox = outbox;
@@ -167,6 +169,7 @@ final class Worker {
       pinOffline(run);
       return null;
     }
+    roots.pinIfLocal(run);
     return switch (run.stage) {
       case LOCAL ->
           switch (pinLocally(run, run.fresh)) {
@@ -183,6 +186,7 @@ final class Worker {
           daemon.fetchBlock(item.cid());
         }
 
+        roots.pinIfLocal(run);
         // Content of a single block is complete now, and needs no transfer slot.
         yield table.allowsLocalPins()
                 && pinLocally(run, false) == LocalPins.Result.PINNED
@@ -458,7 +462,7 @@ final class Worker {
 
   private void report(Run run, Acknowledgement acknowledgement) {
     run.end();
-    if (!outbox.add(acknowledgement)) {
+    if (!outbox.add(acknowledgement.withRoot(run.rootBytes()))) {
       counters.count(Counter.DROPPED);
     }
   }

@@ -49,25 +49,25 @@ final class AgentBatchesTest extends AgentFixture {
 
   private static List<WorkItem> fresh(List<String> cids) {
     return cids.stream()
-        .map(
-            cid ->
-                new WorkItem(
-                    cid,
-                    WorkItem.Action.PIN,
-                    true,
-                    1,
-                    0,
-                    List.of(),
-                    null,
-                    0,
-                    Priority.NORMAL,
-                    WorkItem.UNLIMITED,
-                    false,
-                    false,
-                    WorkItem.Backup.NONE,
-                    true,
-                    false,
-                    NamedOrigins.NONE))
+        .map(cid ->
+            new WorkItem(
+                cid,
+                WorkItem.Action.PIN,
+                true,
+                1,
+                0,
+                List.of(),
+                null,
+                0,
+                Priority.NORMAL,
+                WorkItem.UNLIMITED,
+                false,
+                false,
+                WorkItem.Backup.NONE,
+                true,
+                false,
+                false,
+                NamedOrigins.NONE))
         .toList();
   }
 

@@ -90,6 +90,7 @@ final class AgentFaultsTest extends AgentFixture {
         WorkItem.Backup.NONE,
         false,
         false,
+        false,
         NamedOrigins.NONE);
   }
 
@@ -161,11 +162,10 @@ final class AgentFaultsTest extends AgentFixture {
     String first = "{\"Type\":\"recursive\",\"Cid\":\"" + cids.getFirst() + "\"}";
     scriptPinList(exchange -> exchange.line(first));
     Agent agent = idleAgent();
-    scriptPinList(
-        exchange -> {
-          exchange.line(first);
-          exchange.fail("failed to read a pin record");
-        });
+    scriptPinList(exchange -> {
+      exchange.line(first);
+      exchange.fail("failed to read a pin record");
+    });
     agent.verify();
     assertEquals(List.of(), server.drifts());
   }

@@ -63,6 +63,7 @@ final class AgentRepairTest extends AgentFixture {
             WorkItem.Backup.NONE,
             false,
             false,
+            false,
             NamedOrigins.NONE));
     return cid;
   }

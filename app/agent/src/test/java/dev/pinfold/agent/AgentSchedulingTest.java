@@ -74,6 +74,7 @@ final class AgentSchedulingTest extends AgentFixture {
             WorkItem.Backup.NONE,
             false,
             false,
+            false,
             NamedOrigins.NONE));
     await(checked, Status.PINNED);
   }
@@ -254,6 +255,7 @@ final class AgentSchedulingTest extends AgentFixture {
             false,
             false,
             WorkItem.Backup.NONE,
+            false,
             false,
             false,
             named));

@@ -90,6 +90,7 @@ final class AgentVerificationTest extends AgentFixture {
             WorkItem.Backup.NONE,
             false,
             false,
+            false,
             NamedOrigins.NONE));
     await(cid, Status.FAILED);
 

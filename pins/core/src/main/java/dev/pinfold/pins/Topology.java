@@ -1,31 +1,28 @@
 package dev.pinfold.pins;
 
-import dev.pinfold.model.ClassLabel;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinSpec;
-import dev.pinfold.model.PinStatus;
 import dev.pinfold.model.Placement;
 import dev.pinfold.model.PlacementNotes;
 import dev.pinfold.model.RequestId;
 import dev.pinfold.model.RequestRef;
+import dev.pinfold.model.Requests;
 import dev.pinfold.model.Requirement;
 import dev.pinfold.model.Tier;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -162,41 +159,43 @@ public final class Topology {
     return node != null && tier.word().equals(node.tags().get(Tier.TAG));
   }
 
-  /// Returns a pin without the requests and replicas that belong only to other classes than those
-  /// of the selected requests. Its status follows from the remaining replicas.
-  public Pin view(Pin pin, Predicate<RequestRef> selected) {
-    Map<RequestId, ClassLabel> labels =
-        pin.requests().size() > 1 ? PlacementNotes.labels(pin) : Map.of();
-    if (labels.isEmpty()) {
+  /// Returns a pin without the replicas that belong only to other classes than those of some
+  /// requests. The result has those requests, and the other [kinds][Requests#kinds] in their
+  /// classes.
+  public Pin view(Pin pin, List<RequestRef> own) {
+    if (own.isEmpty()
+        || pin.isSharded()
+        || pin.requests().size() == own.size()
+        || own.stream().anyMatch(ref -> ref.label() == null)) {
       return pin;
     }
-    Function<RequestRef, String> classOf =
-        ref -> Optional.ofNullable(labels.get(ref.id())).map(ClassLabel::name).orElse("");
-    Set<String> names =
-        pin.requests().stream().filter(selected).map(classOf).collect(Collectors.toSet());
-    List<RequestRef> refs =
-        pin.requests().stream().filter(ref -> names.contains(classOf.apply(ref))).toList();
-    RequestId lead = RequestRef.leading(refs);
-    if (lead == null || names.contains("") || pin.isSharded()) {
-      return pin;
-    }
-    PinSpec spec =
-        PlacementNotes.withLabels(
-            pin.spec(), labels.get(lead), PlacementNotes.tiers(pin).get(lead));
-    Pin own =
-        refs.size() == pin.requests().size()
-            ? pin
-            : PlacementNotes.carry(pin, pin.withRequests(refs, spec, pin.created()), lead, spec);
-    List<Requirement> all = Requirement.of(pin, labels);
-    List<Requirement> visible = Requirement.of(own, labels);
+    Set<String> names = own.stream().map(RequestRef::className).collect(Collectors.toSet());
+    Pin view =
+        pin.withRequests(
+            Stream.concat(
+                    own.stream(),
+                    pin.requests().kinds().stream().filter(ref -> names.contains(ref.className())))
+                .distinct()
+                .sorted(Comparator.comparing(RequestRef::id))
+                .map(ref -> ref.withStatus(pin.statusOf(ref)))
+                .toList());
+    List<Requirement> all = Requirement.of(pin);
+    List<Requirement> visible = Requirement.of(view);
     Map<String, Placement> placements = new TreeMap<>(pin.placements());
     placements.keySet().removeIf(peer -> isOutside(visible, peer) && !isOutside(all, peer));
-    PinStatus status =
-        pin.status() == PinStatus.FAILED
-            ? pin.status()
-            : PinStatus.of(placements.values(), Math.max(1, own.replicationMin()), pin.status());
-    return own.withAllocations(pin.allocations().stream().filter(placements::containsKey).toList())
-        .with(placements, status, pin.updated(), pin.version());
+    return view.withAllocations(pin.allocations().stream().filter(placements::containsKey).toList())
+        .with(placements, pin.statusOf(own.getFirst()), pin.updated(), pin.version());
+  }
+
+  /// Returns a pin as it appears to the owner of one request, or null if that request is gone.
+  public @Nullable Pin view(@Nullable Pin pin, RequestId id) {
+    RequestRef ref = pin == null ? null : pin.requests().find(id);
+    if (pin == null || ref == null) {
+      return null;
+    }
+    return pin.requests().size() == 1 && ref.status() == null && ref.isActive()
+        ? pin
+        : view(pin, List.of(ref)).restrictedTo(List.of(ref), pin.spec(), pin.created());
   }
 
   /// Explains why a request's class has fewer assigned peers than the request's minimum. Returns an

@@ -6,9 +6,8 @@ import java.time.Instant;
 ///
 /// @param keyed whether the request is unique per owner and CID, as in the cluster API
 /// @param created the creation time that the client gave, or else the arrival time; lists are
-///     sorted by the timestamp in the id instead
-/// @param status the status of the pin, or `FAILED` if the request is
-/// [rejected][RequestRef#isRejected]
+///   sorted by the timestamp in the id instead
+/// @param status follows from the replicas of the request's mode and class
 /// @param version increases with every change, even if the request is removed and created again
 public record PinRequest(
     RequestId id,

@@ -6,7 +6,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -18,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// ```
 /// @class LABEL         in the spec of a request, and so in the spec of the pin that it leads
-/// @request ID LABEL    only in the spec of a pin: the class of one of its other requests
+/// @request ID LABEL    only in the stored spec of a pin: the class of another inline request
 /// @tier TIER           like @class
 /// @tier-of ID TIER     like @request
 /// @leaving PEER        only in the spec of a pin: the source of a directed move
@@ -27,6 +26,9 @@ import org.jspecify.annotations.Nullable;
 /// TIER = (inherited | named) OWNER ACCOUNT (hot | warm | cold) REVISION SECONDS
 /// ```
 public final class PlacementNotes {
+
+  /// The start of the entries that a store adds for itself. Those of a client are dropped.
+  public static final String STORE_PREFIX = "@store ";
 
   private static final String CLASS = "@class ";
   private static final String REQUEST = "@request ";
@@ -54,11 +56,12 @@ public final class PlacementNotes {
       return false;
     }
     RequestId lead = pin.lead();
-    return pin.requests().stream().noneMatch(ref -> ref.isRejected() && ref.id().equals(lead));
+    return lead == null || !pin.hasRejected(lead);
   }
 
   private static boolean isNote(String entry) {
-    return entry.startsWith(CLASS)
+    return entry.startsWith(STORE_PREFIX)
+        || entry.startsWith(CLASS)
         || entry.startsWith(REQUEST)
         || entry.startsWith(LEAVING)
         || entry.startsWith(TIER)
@@ -136,56 +139,64 @@ public final class PlacementNotes {
     return withLabel(pin.spec(), label(pin.spec()));
   }
 
-  /// Returns the labels of those requests of a pin that have a class.
-  public static Map<RequestId, ClassLabel> labels(Pin pin) {
-    return perRequest(pin, REQUEST, label(pin.spec()), PlacementNotes::decode);
-  }
-
-  /// Returns the labels of those requests of a pin that have a tier.
-  public static Map<RequestId, TierLabel> tiers(Pin pin) {
-    return perRequest(pin, TIER_OF, tier(pin.spec()), PlacementNotes::decodeTier);
-  }
-
-  private static <T> Map<RequestId, T> perRequest(
-      Pin pin, String prefix, @Nullable T leading, Function<String, @Nullable T> decoder) {
-    RequestId lead = pin.lead();
-    if (lead == null || pin.spec().userAllocations().isEmpty()) {
-      return Map.of();
-    }
-    Map<RequestId, T> labels = new HashMap<>();
-    int end = prefix.length() + ID_CHARS;
-    for (String entry : pin.spec().userAllocations()) {
-      if (entry.startsWith(prefix) && entry.length() > end) {
-        RequestId.parse(entry.substring(prefix.length(), end))
-            .ifPresent(id -> labels.compute(id, (_, _) -> decoder.apply(entry.substring(end + 1))));
+  /// Returns the spec under which a pin is stored, with the labels of those requests that are
+  /// stored in its record.
+  public static PinSpec storedSpec(Pin pin, List<RequestRef> inline) {
+    List<String> notes = new ArrayList<>(0);
+    for (RequestRef ref : inline) {
+      ClassLabel label = ref.label();
+      TierLabel tier = ref.tier();
+      if (label != null && !ref.id().equals(pin.lead())) {
+        notes.add(REQUEST + ref.id() + " " + encode(label));
+      }
+      if (tier != null && !ref.id().equals(pin.lead())) {
+        notes.add(TIER_OF + ref.id() + " " + encode(tier));
       }
     }
-    labels.compute(lead, (_, _) -> leading);
-    return labels;
+    if (notes.isEmpty()) {
+      return pin.spec();
+    }
+    // The checksums of CQL rows depend on this order.
+    List<String> entries = new ArrayList<>(pin.spec().userAllocations());
+    entries.addAll(entries.size() - (leaving(pin) == null ? 0 : 1), notes);
+    return withEntries(pin.spec(), entries);
   }
 
-  /// Carries the notes of a pin over a change of its requests.
-  ///
-  /// @param changed the request that was added, changed or removed
-  /// @param spec the new spec of that request; the default spec if it was removed
-  public static Pin carry(Pin before, Pin after, RequestId changed, PinSpec spec) {
-    if (spec.userAllocations().isEmpty() && before.spec().userAllocations().isEmpty()) {
-      return after;
+  /// Moves the labels of a decoded pin from its [#storedSpec] to its inline requests.
+  public static Pin fromStored(Pin stored) {
+    PinSpec spec = stored.spec();
+    if (spec.userAllocations().isEmpty()) {
+      return stored;
     }
-    Map<RequestId, ClassLabel> labels = labels(before);
-    Map<RequestId, TierLabel> tiers = tiers(before);
-    List<String> entries = new ArrayList<>(leadingSpec(after).userAllocations());
-    for (RequestRef ref : after.requests()) {
-      ClassLabel own = ref.id().equals(changed) ? label(spec) : labels.get(ref.id());
-      if (own != null && !ref.id().equals(after.lead())) {
-        entries.add(REQUEST + ref.id() + " " + encode(own));
-      }
-      TierLabel tier = ref.id().equals(changed) ? tier(spec) : tiers.get(ref.id());
-      if (tier != null && !ref.id().equals(after.lead())) {
-        entries.add(TIER_OF + ref.id() + " " + encode(tier));
+    Map<String, String> notes = new HashMap<>();
+    List<String> entries = new ArrayList<>();
+    for (String entry : spec.userAllocations()) {
+      int end = entry.indexOf(' ') + 1 + ID_CHARS;
+      if ((entry.startsWith(REQUEST) || entry.startsWith(TIER_OF)) && entry.length() > end) {
+        notes.put(entry.substring(0, end), entry.substring(end + 1));
+      } else {
+        entries.add(entry);
       }
     }
-    return withLeaving(after.with(withEntries(after.spec(), entries)), leaving(before));
+    List<RequestRef> inline =
+        stored.requests().inline().stream()
+            .map(ref ->
+                ref.id().equals(stored.lead())
+                    ? ref.withLabels(label(spec), tier(spec))
+                    : ref.withLabels(
+                        decode(notes.getOrDefault(REQUEST + ref.id(), "")),
+                        decodeTier(notes.getOrDefault(TIER_OF + ref.id(), ""))))
+            .toList();
+    return stored.withRequests(
+        Requests.of(stored.requests().pages(), inline),
+        withEntries(spec, entries),
+        stored.created());
+  }
+
+  /// Returns a pin that another request leads, or whose leading request has new options.
+  public static Pin led(Pin pin, Requests requests, PinSpec spec, Instant created) {
+    PinSpec own = withLabel(spec, label(spec));
+    return withLeaving(pin.withRequests(requests, own, created), leaving(pin));
   }
 
   /// Returns the peer whose replica is being moved although the peer could keep it, or null.

@@ -7,20 +7,107 @@ import org.jspecify.annotations.Nullable;
 /// The summary of a request that is stored in its pin.
 ///
 /// @param keyed whether the request is unique per owner and CID, as in the cluster API; pinning the
-///     CID again then updates the request
+///   CID again then updates the request
 /// @param replicationMin the minimum number of copies; -1 for all peers
+/// @param label the storage class, or null
+/// @param tier the current tier, or null
+/// @param status null if the request has the status of its pin; see [Pin#statusOf(RequestRef)]
 public record RequestRef(
-    RequestId id, boolean keyed, PinMode mode, int replicationMin, int replicationMax) {
+    RequestId id,
+    boolean keyed,
+    PinMode mode,
+    int replicationMin,
+    int replicationMax,
+    @Nullable ClassLabel label,
+    @Nullable TierLabel tier,
+    @Nullable PinStatus status) {
+
+  /// The fields by which the rules tell requests apart. Requests of one kind need the same replicas
+  /// and have the same status.
+  record Kind(
+      boolean keyed,
+      boolean internal,
+      boolean active,
+      PinMode mode,
+      int replicationMin,
+      int replicationMax,
+      String className,
+      @Nullable Tier tier,
+      @Nullable PinStatus status) {}
+
+  /// A request without a class or a tier.
+  public RequestRef(
+      RequestId id, boolean keyed, PinMode mode, int replicationMin, int replicationMax) {
+    this(id, keyed, mode, replicationMin, replicationMax, null, null, null);
+  }
+
+  /// Returns the summary of a request with these options.
+  public static RequestRef of(RequestId id, boolean keyed, PinSpec spec) {
+    return new RequestRef(
+        id,
+        keyed,
+        spec.mode(),
+        spec.replicationMin(),
+        spec.replicationMax(),
+        PlacementNotes.label(spec),
+        PlacementNotes.tier(spec),
+        null);
+  }
 
   /// The number of the owner.
   public int owner() {
     return id.owner();
   }
 
+  /// Returns the name of the storage class, or an empty string.
+  public String className() {
+    return label == null ? "" : label.name();
+  }
+
+  Kind kind() {
+    return new Kind(
+        keyed,
+        id.isRetention(),
+        isActive(),
+        mode,
+        replicationMin,
+        replicationMax,
+        className(),
+        tier == null ? null : tier.tier(),
+        status);
+  }
+
+  /// Returns this summary for the request of another owner.
+  public RequestRef withId(RequestId other, boolean isKeyed) {
+    return new RequestRef(
+        other, isKeyed, mode, replicationMin, replicationMax, label, tier, status);
+  }
+
+  RequestRef withLabels(@Nullable ClassLabel otherLabel, @Nullable TierLabel otherTier) {
+    return new RequestRef(
+        id, keyed, mode, replicationMin, replicationMax, otherLabel, otherTier, status);
+  }
+
+  public RequestRef withStatus(@Nullable PinStatus other) {
+    return other == status
+        ? this
+        : new RequestRef(id, keyed, mode, replicationMin, replicationMax, label, tier, other);
+  }
+
+  /// Returns the stored form of [#status]: 0 for null, and otherwise its number plus 1.
+  public int stateCode() {
+    return status == null ? 0 : status.number() + 1;
+  }
+
+  /// Returns this summary with a decoded [#stateCode].
+  public RequestRef withStateCode(int code) {
+    return withStatus(code == 0 ? null : PinStatus.of(code - 1));
+  }
+
   /// Returns the summary of this request after it has failed on its owner's byte quota. It asks for
   /// at most zero replicas, and so affects neither the mode nor the replication of its pin.
   public RequestRef rejected() {
-    return new RequestRef(id, keyed, PinMode.DIRECT, 1, 0);
+    return new RequestRef(id, keyed, PinMode.DIRECT, 1, 0, label, tier, null);
   }
 
   /// Returns whether the request has [failed][#rejected] whatever the status of its pin.
@@ -33,9 +120,9 @@ public record RequestRef(
     return !isRejected() && !id.isBlockSize();
   }
 
-  /// Returns the leading request, whose options the cluster API shows: the oldest keyed request,
-  /// or else the oldest request. A retention leads only if no owner has a request. Returns null for
-  /// an empty list.
+  /// Returns the leading request, whose options the cluster API shows: the oldest keyed request, or
+  /// else the oldest request. A retention leads only if no owner has a request. Returns null for an
+  /// empty list.
   ///
   /// @param refs in the order of their ids
   public static @Nullable RequestId leading(List<RequestRef> refs) {

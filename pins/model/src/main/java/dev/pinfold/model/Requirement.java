@@ -28,32 +28,26 @@ public record Requirement(
   /// Returns the requirements of a pin. The one without a class is last, because the replicas of
   /// the others can satisfy it.
   public static List<Requirement> of(Pin pin) {
-    return of(pin, PlacementNotes.labels(pin));
-  }
-
-  /// Returns the requirements of a pin whose labels the caller has already decoded.
-  public static List<Requirement> of(Pin pin, Map<RequestId, ClassLabel> labels) {
     Tier hottest = Tier.hottest(pin);
-    if (labels.isEmpty() && pin.requests().size() == 1 && !pin.isReleased()) {
-      return List.of(of("", pin.requests().getFirst(), hottest));
+    List<RequestRef> kinds = pin.requests().kinds();
+    if (kinds.size() == 1 && !pin.isReleased()) {
+      return List.of(of(kinds.getFirst(), hottest));
     }
-    Map<RequestId, TierLabel> tiers = hottest == null ? Map.of() : PlacementNotes.tiers(pin);
     Map<String, Requirement> byClass = new TreeMap<>(Comparator.reverseOrder());
-    for (RequestRef ref : pin.requests()) {
+    for (RequestRef ref : kinds) {
       if (ref.isActive()) {
-        ClassLabel label = labels.get(ref.id());
-        String name = label == null ? "" : label.name();
-        Tier tier = ref.replicationMax() < 0 && !tiers.containsKey(ref.id()) ? null : hottest;
-        byClass.merge(name, of(name, ref, tier), Requirement::widest);
+        Tier tier = ref.replicationMax() < 0 && ref.tier() == null ? null : hottest;
+        byClass.merge(ref.className(), of(ref, tier), Requirement::widest);
       }
     }
+
     return List.copyOf(byClass.values());
   }
 
-  private static Requirement of(String storageClass, RequestRef ref, @Nullable Tier tier) {
+  private static Requirement of(RequestRef ref, @Nullable Tier tier) {
     boolean everywhere = ref.replicationMin() < 0 || ref.replicationMax() < 0;
     return new Requirement(
-        storageClass,
+        ref.className(),
         Math.max(1, ref.replicationMin()),
         everywhere ? -1 : Math.max(1, ref.replicationMax()),
         tier);

@@ -1,9 +1,7 @@
 package dev.pinfold.model;
 
-import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -36,14 +34,15 @@ public enum Tier {
 
   /// Returns the hottest tier of a pin's active requests, or null if none has a tier.
   public static @Nullable Tier hottest(Pin pin) {
-    Map<RequestId, TierLabel> labels = PlacementNotes.tiers(pin);
-    return labels.isEmpty()
-        ? null
-        : pin.requests().stream()
-            .filter(RequestRef::isActive)
-            .flatMap(ref -> Stream.ofNullable(labels.get(ref.id())))
-            .map(TierLabel::tier)
-            .min(Comparator.naturalOrder())
-            .orElse(null);
+    Tier hottest = null;
+    for (RequestRef ref : pin.requests().kinds()) {
+      TierLabel label = ref.tier();
+      if (label != null
+          && ref.isActive()
+          && (hottest == null || label.tier().isHotterThan(hottest))) {
+        hottest = label.tier();
+      }
+    }
+    return hottest;
   }
 }

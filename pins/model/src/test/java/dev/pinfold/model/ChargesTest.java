@@ -21,8 +21,8 @@ class ChargesTest {
     Pin pin = withRejectedRequestAndActiveOneOf(OTHER_OWNER);
 
     assertEquals(Map.of(OWNER, 0L, OTHER_OWNER, SIZE), Charges.of(pin));
-    assertEquals(Map.of(CLASS_ACCOUNT, 0L), Charges.ofAccounts(pin));
-    assertEquals(Map.of(TIER_ACCOUNT, 0L), Charges.ofTiers(pin));
+    assertEquals(
+        Map.of(CLASS_ACCOUNT, 0L, TIER_ACCOUNT, 0L), Charges.ofAccounts(pin, pin.requests()));
   }
 
   @Test
@@ -30,18 +30,18 @@ class ChargesTest {
     Pin pin = withRejectedRequestAndActiveOneOf(OWNER);
 
     assertEquals(Map.of(OWNER, SIZE), Charges.of(pin));
-    assertEquals(Map.of(), Charges.ofAccounts(pin));
-    assertEquals(Map.of(), Charges.ofTiers(pin));
+    assertEquals(Map.of(), Charges.ofAccounts(pin, pin.requests()));
   }
 
   /// Only the rejected request has a class and a tier.
   private static Pin withRejectedRequestAndActiveOneOf(int owner) {
-    RequestRef rejected = request(1, OWNER).rejected();
+
     PinSpec spec =
         PlacementNotes.withLabels(
             PinSpec.DEFAULT,
             new ClassLabel("eu", true, OWNER, CLASS_ACCOUNT),
             new TierLabel(Tier.HOT, true, OWNER, TIER_ACCOUNT, 0, Instant.EPOCH));
+    RequestRef rejected = RequestRef.of(RequestId.of(1, OWNER, 0), false, spec).rejected();
     return new Pin(
         Cid.v1(Cid.RAW, Multihash.of(Multihash.SHA2_256, new byte[32])),
         spec,

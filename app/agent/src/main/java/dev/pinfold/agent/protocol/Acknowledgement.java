@@ -8,8 +8,10 @@ import org.jspecify.annotations.Nullable;
 /// @param error the reason for [State#FAILED], or the progress for [State#PINNING]; otherwise null
 /// @param sizeBytes the size of the pinned DAG, including linked blocks; null if unknown
 /// @param hashed whether all blocks of the pinned replica, or the local ones of a failed fetch,
-///     have just matched their hashes
-/// @param synced whether the pinned replica is on disk
+///   have just matched their hashes
+/// @param synced whether the pinned replica or root is on disk
+/// @param rootBytes the size of the root block, if it was [pinned first][WorkItem#rootFirst] and
+///   matched its hash; otherwise 0
 public record Acknowledgement(
     String cid,
     long epoch,
@@ -17,7 +19,19 @@ public record Acknowledgement(
     @Nullable String error,
     @Nullable Long sizeBytes,
     boolean hashed,
-    boolean synced) {
+    boolean synced,
+    long rootBytes) {
+
+  public Acknowledgement(
+      String cid,
+      long epoch,
+      State state,
+      @Nullable String error,
+      @Nullable Long sizeBytes,
+      boolean hashed,
+      boolean synced) {
+    this(cid, epoch, state, error, sizeBytes, hashed, synced, 0);
+  }
 
   public Acknowledgement(
       String cid, long epoch, State state, @Nullable String error, @Nullable Long sizeBytes) {
@@ -32,8 +46,19 @@ public record Acknowledgement(
     return state == State.PINNED;
   }
 
+  /// Returns whether the report is about blocks that must be on disk first.
+  public boolean needsSync() {
+    return isPinned() || rootBytes > 0;
+  }
+
+  public Acknowledgement withRoot(long bytes) {
+    return bytes == rootBytes
+        ? this
+        : new Acknowledgement(cid, epoch, state, error, sizeBytes, hashed, synced, bytes);
+  }
+
   public Acknowledgement asSynced() {
-    return new Acknowledgement(cid, epoch, state, error, sizeBytes, hashed, true);
+    return new Acknowledgement(cid, epoch, state, error, sizeBytes, hashed, true, rootBytes);
   }
 
   public Acknowledgement asFailed(String reason) {
@@ -42,7 +67,7 @@ public record Acknowledgement(
 
   /// Returns this report for a late delivery. The server takes the arrival for the time of a hash.
   public Acknowledgement delayed() {
-    return new Acknowledgement(cid, epoch, state, error, sizeBytes);
+    return new Acknowledgement(cid, epoch, state, error, sizeBytes).withRoot(rootBytes);
   }
 
   /// The state of the work.

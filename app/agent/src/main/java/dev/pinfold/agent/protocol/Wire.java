@@ -238,6 +238,7 @@ final class Wire {
         },
         node.path("fresh").asBoolean(),
         node.path("offline").asBoolean(),
+        node.path("root_first").asBoolean(),
         namedOrigins(node));
   }
 
@@ -270,6 +271,9 @@ final class Wire {
     }
     if (acknowledgement.synced()) {
       node.put("synced", true);
+    }
+    if (acknowledgement.rootBytes() > 0) {
+      node.put("root_bytes", acknowledgement.rootBytes());
     }
     return node;
   }

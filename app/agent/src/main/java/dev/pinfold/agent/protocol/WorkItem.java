@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// @param narrow whether to convert a recursive pin of the CID into a direct one
 /// @param fresh whether the server knows of no upload or earlier attempt that may have left a pin
 /// @param offline whether the peer must not fetch any block
+/// @param rootFirst whether to pin and report the root block before a recursive fetch
 /// @param named further origins, which need a check before they are dialled
 public record WorkItem(
     String cid,
@@ -35,6 +36,7 @@ public record WorkItem(
     Backup backup,
     boolean fresh,
     boolean offline,
+    boolean rootFirst,
     NamedOrigins named) {
 
   public static final long UNLIMITED = Long.MAX_VALUE;
@@ -64,6 +66,7 @@ public record WorkItem(
         false,
         false,
         Backup.NONE,
+        false,
         false,
         false,
         NamedOrigins.NONE);

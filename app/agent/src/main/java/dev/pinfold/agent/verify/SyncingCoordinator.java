@@ -65,14 +65,14 @@ public final class SyncingCoordinator implements Coordinator {
   @Override
   public List<Acknowledgement.Answer> acknowledge(String peer, List<Acknowledgement> batch) {
     return server.acknowledge(
-        peer, batch.stream().anyMatch(Acknowledgement::isPinned) ? afterSync(batch) : batch);
+        peer, batch.stream().anyMatch(Acknowledgement::needsSync) ? afterSync(batch) : batch);
   }
 
   /// Reports the new replicas as failed if the disk could not write them.
   private List<Acknowledgement> afterSync(List<Acknowledgement> batch) {
     try {
       if (sync()) {
-        return batch.stream().map(each -> each.isPinned() ? each.asSynced() : each).toList();
+        return batch.stream().map(each -> each.needsSync() ? each.asSynced() : each).toList();
       }
       confirmation.markDirty();
       return batch;
@@ -83,7 +83,9 @@ public final class SyncingCoordinator implements Coordinator {
       String reason = describe.apply(e);
       throttle.say(
           "sync", more -> LOG.log(Level.WARNING, "cannot sync new replicas: " + reason + more));
-      return batch.stream().map(each -> each.isPinned() ? each.asFailed(reason) : each).toList();
+      return batch.stream()
+          .map(each -> each.isPinned() ? each.asFailed(reason) : each.withRoot(0))
+          .toList();
     }
   }
 

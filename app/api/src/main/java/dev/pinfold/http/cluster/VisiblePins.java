@@ -7,7 +7,6 @@ import dev.pinfold.http.fields.ExtensionFilter;
 import dev.pinfold.http.json.JsonWriter;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinRequest;
-import dev.pinfold.model.PinStatus;
 import dev.pinfold.model.RequestId;
 import dev.pinfold.model.RequestRef;
 import dev.pinfold.pins.PinStore;
@@ -16,7 +15,6 @@ import dev.pinfold.pins.service.Owner;
 import dev.pinfold.pins.service.Owners;
 import dev.pinfold.pins.service.Peers;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -80,33 +78,20 @@ public final class VisiblePins {
     if (isFullyVisible(pin)) {
       return pin;
     }
-    Pin own =
-        peers
-            .topology()
-            .view(pin, ref -> includes(ref.owner()))
-            .withRequests(requests(pin), request.spec(), request.created());
-    // The replicas of a rejected request belong to the other owners.
-    return own.isReleased()
-        ? own.with(Map.of(), PinStatus.FAILED, pin.updated(), pin.version())
-            .withAllocations(List.of())
-        : own;
+    List<RequestRef> own = requests(pin);
+    return peers.topology().view(pin, own).restrictedTo(own, request.spec(), request.created());
   }
 
   /// A pin without requests keeps the options of its last one, which any owner may have made.
   private boolean isFullyVisible(Pin pin) {
-    if (owner == ALL) {
-      return true;
-    }
-    for (RequestRef ref : pin.requests()) {
-      if (ref.owner() != owner) {
-        return false;
-      }
-    }
-    return !pin.requests().isEmpty();
+    return owner == ALL
+        || (!pin.requests().isEmpty()
+            && requests(pin).size() == pin.requests().size()
+            && pin.statusOf(pin.requests().getFirst()) == pin.status());
   }
 
   private List<RequestRef> requests(Pin pin) {
-    return pin.requests().stream().filter(ref -> includes(ref.owner())).toList();
+    return owner == ALL ? pin.requests() : pin.requests().ofOwner(owner);
   }
 
   private @Nullable RequestId lead(Pin pin) {

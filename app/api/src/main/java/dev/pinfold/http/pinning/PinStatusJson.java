@@ -59,19 +59,19 @@ final class PinStatusJson {
     json.beginObject()
         .number("count", Math.min(page.count(), Integer.MAX_VALUE))
         .beginArray("results");
-    page.forEach(
-        requests -> {
-          for (int from = 0; from < requests.size(); from += PinStreams.PINS) {
-            List<PinRequest> some =
-                requests.subList(from, Math.min(requests.size(), from + PinStreams.PINS));
-            Map<Cid, Pin> pins = pins(some);
-            some.forEach(request -> write(request, pins, json));
-          }
-        });
+    page.forEach(requests -> {
+      for (int from = 0; from < requests.size(); from += PinStreams.PINS) {
+        List<PinRequest> some =
+            requests.subList(from, Math.min(requests.size(), from + PinStreams.PINS));
+        Map<Cid, Pin> pins = pins(some);
+        some.forEach(request -> write(request, pins, json));
+      }
+    });
     json.endArray().endObject();
   }
 
   /// Returns the response lines of a bulk request, in the order of the requests.
+  ///
   /// @param lines the line number of each request
   List<byte[]> lines(List<PinRequest> requests, List<Long> lines) {
     Map<Cid, Pin> pins = pins(requests);
@@ -80,12 +80,11 @@ final class PinStatusJson {
       PinRequest request = requests.get(i);
       long line = lines.get(i);
       documents[i] =
-          Json.document(
-              json -> {
-                json.beginObject().number("line", line).name("pin");
-                write(request, pins, json);
-                json.endObject();
-              });
+          Json.document(json -> {
+            json.beginObject().number("line", line).name("pin");
+            write(request, pins, json);
+            json.endObject();
+          });
     }
     return List.of(documents);
   }
@@ -93,12 +92,10 @@ final class PinStatusJson {
   private void write(PinRequest request, Map<Cid, Pin> pins, JsonWriter json) {
     Pin stored = pins.get(request.cid());
     Topology topology = peers.topology();
-    Pin pin = stored == null ? null : topology.view(stored, ref -> ref.id().equals(request.id()));
+    Pin pin = topology.view(stored, request.id());
     Outages outages = peers.outages();
     PinStatus status = request.status();
-    if (stored != null && pin != null && pin.status() != stored.status()) {
-      status = pin.statusOf(request.id());
-    }
+
     String error = status == PinStatus.PINNED ? "" : details(pin, status);
     if (pin != null && error.isEmpty()) {
       error = topology.waitReason(pin, request.spec());
@@ -173,10 +170,9 @@ final class PinStatusJson {
     }
     boolean failed = status == PinStatus.FAILED;
     return pin.placements().values().stream()
-        .filter(
-            placement ->
-                placement.status() == PlacementStatus.FAILED
-                    || (!failed && placement.status() == PlacementStatus.PINNING))
+        .filter(placement ->
+            placement.status() == PlacementStatus.FAILED
+                || (!failed && placement.status() == PlacementStatus.PINNING))
         .filter(placement -> !placement.error().isEmpty())
         .map(failed ? Placement::error : Placement::waitReason)
         .map(NoSpace::summary)

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.pinfold.base.Sha256;
 import dev.pinfold.base.TemporaryFiles;
 import dev.pinfold.http.json.Json;
+import dev.pinfold.model.Charges;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinMode;
 import dev.pinfold.model.PinRequest;
@@ -120,14 +121,14 @@ final class PagedListing implements AutoCloseable {
   /// Returns the options of the published requests on a pin. Nothing else may reach the listing.
   private static List<PinSpec> published(
       Pin pin, Publication publication, IntPredicate owners, PinStore store) {
-    // A failed pin with a size was once stored, and followers may have its last replicas.
-    if (pin.status() == PinStatus.FAILED && pin.size() == 0) {
-      return List.of();
-    }
+
     List<PinSpec> specs = new ArrayList<>();
     for (RequestRef ref : pin.requests()) {
+      // A failed request with a size was once stored, and followers may have its last replicas.
+      boolean neverStored =
+          pin.statusOf(ref) == PinStatus.FAILED && Charges.expected(pin, ref.mode()) == 0;
       // A retained root stays listed for as long as the peers keep it.
-      if (ref.isActive() && owners.test(ref.id().payer())) {
+      if (ref.isActive() && !neverStored && owners.test(ref.id().payer())) {
         PinSpec spec = ref.id().equals(pin.lead()) ? pin.spec() : spec(store.request(ref.id()));
         // A hand-over or a replacement may have just given the request another id.
         Pin current = spec == null ? store.pin(pin.cid()) : null;

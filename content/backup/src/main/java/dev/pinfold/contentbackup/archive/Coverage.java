@@ -3,10 +3,7 @@ package dev.pinfold.contentbackup.archive;
 import dev.pinfold.model.ClassLabel;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinMode;
-import dev.pinfold.model.PlacementNotes;
-import dev.pinfold.model.RequestId;
 import dev.pinfold.model.RequestRef;
-import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -17,11 +14,10 @@ public record Coverage(Set<String> excludedClasses) {
 
   /// Returns the widest mode of the requests that count, or null if the pin has none.
   public @Nullable PinMode mode(Pin pin) {
-    Map<RequestId, ClassLabel> labels =
-        excludedClasses.isEmpty() ? Map.of() : PlacementNotes.labels(pin);
+
     PinMode widest = null;
-    for (RequestRef request : pin.requests()) {
-      ClassLabel label = labels.get(request.id());
+    for (RequestRef request : pin.requests().kinds()) {
+      ClassLabel label = request.label();
       if (request.isActive()
           && widest != PinMode.RECURSIVE
           && (label == null || !excludedClasses.contains(label.name()))) {

@@ -158,7 +158,7 @@ public final class PinSource implements Source {
               only.keyed(),
               PlacementNotes.leadingSpec(pin),
               pin.created(),
-              pin.status(),
+              pin.statusOf(only),
               pin.version()));
     } else if (!pin.requests().isEmpty()) {
       requests.addAll(

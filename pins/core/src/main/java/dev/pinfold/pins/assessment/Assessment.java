@@ -1,6 +1,8 @@
 package dev.pinfold.pins.assessment;
 
+import dev.pinfold.model.Evidence;
 import dev.pinfold.model.Pin;
+import dev.pinfold.model.PinMode;
 import dev.pinfold.model.RequestRef;
 import dev.pinfold.model.Requirement;
 import dev.pinfold.pins.Confirmations;
@@ -10,6 +12,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -187,8 +190,8 @@ public final class Assessment {
   }
 
   /// Returns the checks that must succeed before [#isSafeFor] holds.
-  public List<ReplicaCheck> checksFor(Pin pin, RequestRef request, Instant since) {
-    ClassReplicas own = classOf(Replicas.className(pin, request));
+  public List<ReplicaCheck> checksFor(RequestRef request, Instant since) {
+    ClassReplicas own = classOf(request.className());
     return own == null
         ? List.of()
         : checks(own.confirmed(), Math.max(1, request.replicationMin()), _ -> true, since);
@@ -240,16 +243,32 @@ public final class Assessment {
 
   /// Returns the number of safe replicas that serve a request, and were hashed since a time. Those
   /// that belong only to the classes of other requests do not serve it.
-  ///
-  /// @param pin the assessed pin
-  public int safeFor(Pin pin, RequestRef request, Instant since) {
-    ClassReplicas own = classOf(Replicas.className(pin, request));
-    return own == null ? 0 : countSafe(own, since);
+  public int safeFor(RequestRef request, Instant since) {
+    ClassReplicas own = classOf(request.className());
+    if (own == null) {
+      return 0;
+    }
+    int roots =
+        request.mode() == PinMode.DIRECT ? own.count(replica -> hasSafeRoot(replica, since)) : 0;
+    return roots + countSafe(own, since);
+  }
+
+  /// Returns whether an unfinished replica has its root on disk, and has hashed it since a time.
+  private boolean hasSafeRoot(Replica replica, Instant since) {
+    Evidence evidence = replica.evidence();
+    return evidence.root()
+        && fleet.hasConfirmedAll(replica.peer())
+        && isHashed(replica, since)
+        && fleet.isDurable(
+            replica.peer(),
+            evidence.synced() == null ? Objects.requireNonNull(evidence.hashed()) : Instant.EPOCH,
+            Instant.EPOCH,
+            now);
   }
 
   /// Returns whether a request has its minimum number of [safe replicas][#safeFor].
-  public boolean isSafeFor(Pin pin, RequestRef request, Instant since) {
-    return safeFor(pin, request, since) >= Math.max(1, request.replicationMin());
+  public boolean isSafeFor(RequestRef request, Instant since) {
+    return safeFor(request, since) >= Math.max(1, request.replicationMin());
   }
 
   private @Nullable ClassReplicas classOf(String name) {

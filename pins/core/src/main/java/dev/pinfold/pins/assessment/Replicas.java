@@ -1,14 +1,12 @@
 package dev.pinfold.pins.assessment;
 
 import dev.pinfold.model.Charges;
-import dev.pinfold.model.ClassLabel;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinMode;
 import dev.pinfold.model.PinStatus;
 import dev.pinfold.model.Placement;
 import dev.pinfold.model.PlacementNotes;
 import dev.pinfold.model.PlacementStatus;
-import dev.pinfold.model.RequestRef;
 import dev.pinfold.model.Requirement;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// they can be cached until the pin changes.
 ///
 /// @param isWanted false if the pin is released, is the root of sharded content, or has failed on a
-///     quota
+///   quota
 /// @param min the number of replicas that all classes need together; 0 if the pin needs none
 /// @param max the number of replicas above which one is surplus
 /// @param all the replicas, by peer
@@ -68,7 +66,9 @@ public record Replicas(
     for (Map.Entry<String, Placement> entry : pin.placements().entrySet()) {
       Placement placement = entry.getValue();
       ReplicaState state = ReplicaState.of(placement);
-      boolean partial = state != ReplicaState.PINNED && (directOnly || isDamaged(placement));
+      boolean partial =
+          state != ReplicaState.PINNED
+              && (directOnly || placement.evidence().root() || isDamaged(placement));
       all.add(
           new Replica(entry.getKey(), state, partial, placement.observed(), placement.evidence()));
       pinned += state == ReplicaState.PINNED ? 1 : 0;
@@ -122,12 +122,6 @@ public record Replicas(
         && Charges.expected(pin, PinMode.DIRECT) > 0
         && pin.placements().values().stream()
             .noneMatch(each -> each.status() == PlacementStatus.PINNED);
-  }
-
-  /// Returns the storage class of a request, or an empty string if it has none.
-  static String className(Pin pin, RequestRef request) {
-    ClassLabel label = PlacementNotes.labels(pin).get(request.id());
-    return label == null ? "" : label.name();
   }
 
   /// Returns a peer's replica, or null if it has no placement.

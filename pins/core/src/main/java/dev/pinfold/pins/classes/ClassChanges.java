@@ -3,14 +3,13 @@ package dev.pinfold.pins.classes;
 import dev.pinfold.base.Interval;
 import dev.pinfold.base.PeriodicTask;
 import dev.pinfold.model.Cid;
-import dev.pinfold.model.ClassLabel;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinRequest;
 import dev.pinfold.model.PinSpec;
 import dev.pinfold.model.PinStatus;
 import dev.pinfold.model.PlacementNotes;
 import dev.pinfold.model.RequestId;
-import dev.pinfold.model.TierLabel;
+import dev.pinfold.model.RequestRef;
 import dev.pinfold.pins.Allocator;
 import dev.pinfold.pins.Command;
 import dev.pinfold.pins.PinBatches;
@@ -94,7 +93,7 @@ public final class ClassChanges {
   private boolean progressed;
 
   /// @param olderWrite the last write of a release without classes, whose requests lack their
-  /// labels
+  ///   labels
   public ClassChanges(
       OwnerClasses classes,
       Registry registry,
@@ -196,9 +195,8 @@ public final class ClassChanges {
     Set<RequestId> applied = labelledOnPins(requests);
     List<Submission> changes =
         requests.stream()
-            .flatMap(
-                request ->
-                    Stream.ofNullable(relabel(owner, request, applied.contains(request.id()))))
+            .flatMap(request ->
+                Stream.ofNullable(relabel(owner, request, applied.contains(request.id()))))
             .toList();
     if (changes.isEmpty()) {
       return;
@@ -227,11 +225,12 @@ public final class ClassChanges {
     Set<RequestId> labelled = new HashSet<>();
     for (Pin pin : PinBatches.abridged(store, List.copyOf(byCid.keySet()))) {
       if (pin != null) {
-        Map<RequestId, ClassLabel> labels = PlacementNotes.labels(pin);
-        Map<RequestId, TierLabel> tiers = PlacementNotes.tiers(pin);
+
         for (PinRequest request : byCid.getOrDefault(pin.cid(), List.of())) {
-          if (Objects.equals(labels.get(request.id()), PlacementNotes.label(request.spec()))
-              && Objects.equals(tiers.get(request.id()), PlacementNotes.tier(request.spec()))) {
+          RequestRef ref = pin.requests().find(request.id());
+          if (ref != null
+              && Objects.equals(ref.label(), PlacementNotes.label(request.spec()))
+              && Objects.equals(ref.tier(), PlacementNotes.tier(request.spec()))) {
             labelled.add(request.id());
           }
         }

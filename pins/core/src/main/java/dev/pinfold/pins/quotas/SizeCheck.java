@@ -56,11 +56,12 @@ public final class SizeCheck {
             .min()
             .orElse(Long.MAX_VALUE);
     return fetching(pin).stream()
-        .filter(
-            ref -> {
-              ByteLimits.Limit limit = limits.limit(ref.id().payer());
-              return limit.bytes() > 0 && stored >= limit.sinceMillis();
-            })
+        .filter(ref -> {
+          ByteLimits.Limit limit = limits.limit(ref.id().payer());
+          return limit.bytes() > 0
+              && pin.statusOf(ref) != PinStatus.PINNED
+              && stored >= limit.sinceMillis();
+        })
         .toList();
   }
 

@@ -131,7 +131,7 @@ final class Planner {
     if (sweep.reason() == SweepId.Reason.SHORT && hasRegainedSource(pin, state)) {
       return new Command.Recover(pin.cid(), null);
     }
-    if (sweep.reason() != SweepId.Reason.RULES) {
+    if (sweep.reason() != SweepId.Reason.RULES || sweep.equals(SweepId.STATUSES)) {
       return null;
     }
     if (DirectRules.lacksBlockSize(pin)) {
@@ -150,13 +150,12 @@ final class Planner {
   private static boolean hasRegainedSource(Pin pin, FleetState state) {
     return pin.placements().values().stream()
         .filter(each -> each.status() == PlacementStatus.FAILED)
-        .anyMatch(
-            failed ->
-                state.sources(pin).stream()
-                    .flatMap(peer -> Stream.ofNullable(state.find(peer)))
-                    .map(holder -> holder.host().since())
-                    .min(Instant::compareTo)
-                    .filter(failed.observed()::isBefore)
-                    .isPresent());
+        .anyMatch(failed ->
+            state.sources(pin).stream()
+                .flatMap(peer -> Stream.ofNullable(state.find(peer)))
+                .map(holder -> holder.host().since())
+                .min(Instant::compareTo)
+                .filter(failed.observed()::isBefore)
+                .isPresent());
   }
 }

@@ -35,6 +35,9 @@ record SweepId(Reason reason, String subject) {
   /// Only corrects the modes and sizes of direct requests.
   static final SweepId DIRECT = new SweepId(Reason.RULES, "direct");
 
+  /// The sweep that derives the status of each request in a store of release 1.0.0.
+  static final SweepId STATUSES = new SweepId(Reason.RULES, "statuses");
+
   enum Reason {
     JOINED,
     LOST,

@@ -174,9 +174,21 @@ public final class SweepTriggers {
         queue.begin(new SweepId(SweepId.Reason.RULES, ""));
         markRules();
       }
-      current = checkDirectPins();
+      boolean converted = checkStatuses();
+      current = checkDirectPins() && converted;
     }
     fleet.gracePeriod().whenOver(() -> queue.begin(SweepId.GRACE_OVER));
+  }
+
+  /// Starts the sweep that gives the requests of release 1.0.0 their own statuses, and returns
+  /// false if it has to wait for that release's last server.
+  private boolean checkStatuses() {
+    boolean upgraded = store.isUpgraded();
+    if (upgraded && RULES.get(registry, SweepId.STATUSES.subject()) == null) {
+      queue.begin(SweepId.STATUSES);
+      RULES.put(registry, SweepId.STATUSES.subject(), new Marker());
+    }
+    return upgraded;
   }
 
   /// Starts the sweep of the direct pins if it is due, and returns false if it has to wait. No peer
@@ -227,5 +239,8 @@ public final class SweepTriggers {
   public void markRules() {
     RULES.put(registry, RULES_VERSION, new Marker());
     RULES.put(registry, SweepId.DIRECT.subject(), new Marker());
+    if (store.isUpgraded()) {
+      RULES.put(registry, SweepId.STATUSES.subject(), new Marker());
+    }
   }
 }

@@ -99,7 +99,7 @@ record Retention(Cid successorCid, RequestId successor) {
     // A pin on all peers is `pinned` with one copy. Waiting for every live holder of the root keeps
     // the number of copies from dropping to one.
     return next.statusOf(request) != PinStatus.PINNED
-        || !assessment.isSafeFor(next, request, since)
+        || !assessment.isSafeFor(request, since)
         || (request.replicationMin() < 0
             && Assessment.of(root, confirmations, now).peers(Standing.LIVE).stream()
                 .anyMatch(assessment::awaits));

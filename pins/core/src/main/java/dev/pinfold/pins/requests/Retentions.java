@@ -288,9 +288,7 @@ public final class Retentions {
     /// Returns whether a direct request shares or has just shared its pin with a recursive one. Its
     /// peers can then have the block although their placements are queued.
     boolean isShared() {
-      return request.spec().mode() == PinMode.DIRECT
-          && Charges.blockSize(pin) != null
-          && !isRejected();
+      return request.spec().mode() == PinMode.DIRECT && Charges.rootSize(pin) >= 0 && !isRejected();
     }
 
     long copies() {
@@ -319,7 +317,7 @@ public final class Retentions {
       int safeCopies =
           newest.pin().requests().stream()
               .filter(ref -> ref.id().equals(replaced.id()) && ref.isActive())
-              .mapToInt(ref -> assessment.safeFor(newest.pin(), ref, Retention.since(retention)))
+              .mapToInt(ref -> assessment.safeFor(ref, Retention.since(retention)))
               .sum();
       if (root != null && !root.isRejected() && safeCopies < Math.max(1, root.copies())) {
         roots.add(root);

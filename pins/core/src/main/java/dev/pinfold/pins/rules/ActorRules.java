@@ -48,7 +48,7 @@ public final class ActorRules {
         request != null
                 && before != null
                 && submission.command() instanceof Command.Want
-                && before.requests().stream().anyMatch(ref -> ref.id().equals(request.id()))
+                && before.requests().find(request.id()) != null
             ? requests.apply(request.id())
             : null;
     try {

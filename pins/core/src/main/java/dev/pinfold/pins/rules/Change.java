@@ -27,6 +27,10 @@ public record Change(
     return new Change(pin, pin, List.of(), List.of(), List.of(), outcome);
   }
 
+  Change with(Pin next) {
+    return with(next, put, removed, events);
+  }
+
   /// Returns this change with another result. The outcome of a release keeps the previous pin.
   Change with(
       Pin next, List<PinRequest> nextPut, List<PinRequest> nextRemoved, List<PinEvent> nextEvents) {

@@ -11,6 +11,9 @@ import dev.pinfold.model.Placement;
 import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.model.RequestId;
 import dev.pinfold.model.RequestRef;
+import dev.pinfold.model.Requests;
+import dev.pinfold.pins.Command;
+import dev.pinfold.pins.Outcome;
 import dev.pinfold.pins.PinEvent;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -21,14 +24,13 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /// The rules for direct requests that share a pin with recursive ones.
 ///
-/// The size of such a pin is that of the whole DAG, so an internal request records the [size of the
-/// root block][RequestId#ofBlockSize]. When the last recursive request leaves, the pin is
-/// *narrowed*: its peers convert their pins and measure them again. The record stays until all of
-/// them have done so.
+/// The size of such a pin is that of the whole DAG, so it also records the [size of the root
+/// block][Charges#rootSize]. When the last recursive request leaves, the pin is *narrowed*: its
+/// peers convert their pins and measure them again. The record stays until all of them have done
+/// so.
 public final class DirectRules {
 
   /// The metadata keys with which a retention names its successor. A block size names one that does
@@ -37,19 +39,25 @@ public final class DirectRules {
 
   public static final String SUCCESSOR_REQUEST = "pinfold.replaced-by-request";
 
+  /// The [root size][Charges#rootSize] of a pin that needs none.
+  private static final long NONE = -1;
+
   private DirectRules() {}
 
   /// Returns whether the peers of a direct pin may still have it pinned recursively.
   public static boolean isNarrowing(Pin pin) {
-    return Charges.blockSize(pin) != null && pin.mode() == PinMode.DIRECT;
+    return Charges.rootSize(pin) >= 0 && pin.mode() == PinMode.DIRECT;
   }
 
   /// Returns whether a recursive pin has direct requests whose size is unknown.
   public static boolean lacksBlockSize(Pin pin) {
-    RequestId recorded = Charges.blockSize(pin);
-    return pin.mode() == PinMode.RECURSIVE
-        && hasDirect(pin)
-        && (recorded == null || recorded.blockBytes() == 0);
+    return needsRoot(pin) && Charges.rootSize(pin) <= 0;
+  }
+
+  /// Returns whether the peers of a recursive pin should pin its root block first, for direct
+  /// requests.
+  public static boolean needsRoot(Pin pin) {
+    return pin.mode() == PinMode.RECURSIVE && hasDirect(pin);
   }
 
   /// Returns whether an earlier release may have left the size of the whole DAG on a direct pin.
@@ -67,12 +75,12 @@ public final class DirectRules {
   public static boolean mayHaveExceededQuota(Pin pin) {
     return pin.mode() == PinMode.DIRECT
         && hasDirect(pin)
-        && pin.requests().stream().anyMatch(RequestRef::isRejected);
+        && pin.requests().kinds().stream().anyMatch(RequestRef::isRejected);
   }
 
-  private static boolean hasDirect(Pin pin) {
+  static boolean hasDirect(Pin pin) {
     if (!Charges.isSingleBlock(pin) && pin.spec().type() == PinType.DATA) {
-      for (RequestRef request : pin.requests()) {
+      for (RequestRef request : pin.requests().kinds()) {
         if (request.mode() == PinMode.DIRECT && request.isActive()) {
           return true;
         }
@@ -89,16 +97,16 @@ public final class DirectRules {
       return change;
     }
     if (!hasDirect(after)) {
-      return recording(change, after, null);
+      return recording(change, after, NONE);
     }
     if (after.mode() == PinMode.RECURSIVE) {
       if (after.size() > 0 && Charges.expected(after, PinMode.DIRECT) > after.size()) {
         // One peer has measured the block, and the holders' size of the whole DAG refutes it.
-        return recording(change, after, id(after, 0));
+        return recording(change, after, 0);
       }
       long bytes = Charges.expected(before, PinMode.DIRECT);
-      boolean needed = Charges.blockSize(after) == null && (bytes > 0 || after.size() > 0);
-      return needed ? recording(change, after, id(after, bytes)) : change;
+      boolean needed = Charges.rootSize(after) < 0 && (bytes > 0 || after.size() > 0);
+      return needed ? recording(change, after, bytes) : change;
     }
     if (before.mode() == PinMode.RECURSIVE) {
       return narrow(change, after, now, version);
@@ -109,7 +117,7 @@ public final class DirectRules {
             && after.placements().values().stream()
                 .map(Placement::status)
                 .allMatch(PlacementStatus::isSettled);
-    return narrowed ? recording(change, after, null) : change;
+    return narrowed ? recording(change, after, NONE) : change;
   }
 
   /// Assigns a pin to its peers again, and forgets its size.
@@ -125,19 +133,29 @@ public final class DirectRules {
     }
     Pin after =
         pin.withSize(0).with(placements, PlacementRules.status(pin, placements), now, version);
-    RequestId recorded = Charges.blockSize(pin);
     return recording(
         change.with(after, change.put(), change.removed(), events),
         after,
-        recorded == null ? id(pin, 0) : recorded);
+        Math.max(0, Charges.rootSize(pin)));
   }
 
   /// Records the size of the root block of a recursive pin; 0 schedules its measurement.
   static Change measured(Pin pin, long bytes, Instant now, long version) {
     return recording(
-        PinRules.unchanged(pin),
-        pin.with(pin.placements(), pin.status(), now, version),
-        id(pin, bytes));
+        PinRules.unchanged(pin), pin.with(pin.placements(), pin.status(), now, version), bytes);
+  }
+
+  /// Records the size of the root block from the report of a peer that has pinned it first.
+  static Change measured(Change change, Command.Acknowledge report, Instant now, long version) {
+    Pin pin = change.after();
+    long bytes = report.findings().rootBytes();
+    return bytes > 0
+            && pin != null
+            && change.outcome() instanceof Outcome.Done
+            && lacksBlockSize(pin)
+            && (pin.size() == 0 || bytes <= pin.size())
+        ? recording(change, pin.with(pin.placements(), pin.status(), now, version), bytes)
+        : change;
   }
 
   private static RequestId id(Pin pin, long bytes) {
@@ -145,25 +163,48 @@ public final class DirectRules {
     return RequestId.ofBlockSize(Math.min(bytes, RequestId.BLOCK_BYTES_MAX), tie);
   }
 
-  /// Replaces the record of the block size; null removes it.
-  private static Change recording(Change change, Pin pin, @Nullable RequestId next) {
+  private static Change recording(Change change, Pin pin, long bytes) {
+    return Charges.rootSize(pin) == bytes ? change : change.with(withRootSize(pin, bytes, true));
+  }
+
+  private static Pin withRootSize(Pin pin, long bytes, boolean asField) {
     RequestId old = Charges.blockSize(pin);
+    Requests refs = old == null ? pin.requests() : pin.requests().without(old);
+    boolean internal = bytes == 0 || (bytes > 0 && !asField);
+    return pin.withRequests(
+            internal
+                ? refs.with(new RequestRef(id(pin, bytes), false, PinMode.DIRECT, 1, 1))
+                : refs)
+        .withRootSize(internal ? 0 : Math.clamp(bytes, 0, RequestId.BLOCK_BYTES_MAX));
+  }
+
+  /// Returns a pin with its root size in the form to store.
+  ///
+  /// @param upgraded false while servers of release 1.0.0 use the store, which know only the
+  ///   internal request
+  static Pin stored(Pin pin, boolean upgraded) {
+    long bytes = Charges.rootSize(pin);
+    return bytes > 0 && upgraded != pin.rootSize() > 0 ? withRootSize(pin, bytes, upgraded) : pin;
+  }
+
+  /// Adds the creation and the removal of the internal request to a change.
+  static Change withInternalRequests(Change change) {
+    Pin before = change.before();
+    Pin after = change.after();
+    RequestId old = before == null ? null : Charges.blockSize(before);
+    RequestId next = after == null ? null : Charges.blockSize(after);
     if (Objects.equals(old, next)) {
       return change;
     }
-    List<RequestRef> refs = new ArrayList<>(pin.requests());
     List<PinRequest> put = new ArrayList<>(change.put());
     List<PinRequest> removed = new ArrayList<>(change.removed());
-    if (old != null) {
-      refs.removeLast();
-      removed.add(request(old, Objects.requireNonNull(change.before())));
+    if (before != null && old != null) {
+      removed.add(request(old, before));
     }
-    if (next != null) {
-      refs.add(new RequestRef(next, false, PinMode.DIRECT, 1, 1));
-      put.add(request(next, pin));
+    if (after != null && next != null) {
+      put.add(request(next, after));
     }
-    return change.with(
-        pin.withRequests(refs, pin.spec(), pin.created()), put, removed, change.events());
+    return new Change(before, after, put, removed, change.events(), change.outcome());
   }
 
   private static PinRequest request(RequestId id, Pin pin) {

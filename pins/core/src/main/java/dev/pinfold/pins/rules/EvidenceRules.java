@@ -8,27 +8,36 @@ import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.pins.Command;
 import dev.pinfold.pins.Findings;
 import dev.pinfold.pins.Outcome;
+import dev.pinfold.pins.assessment.Cause;
 import java.time.Instant;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// Maintains the [Evidence] of placements, after the other rules have computed a change.
 ///
-/// Only a pinned placement has the times of a hash and a sync. Damage stays across retries, new
-/// epochs and a scheduled unpin, until the peer reports the replica as pinned. Content that was
+/// An unfinished placement records whether its daemon pins the root, as long as the pin has direct
+/// requests.
+///
+/// Only a pinned placement or root has the times of a hash and a sync. Damage stays across retries,
+/// new epochs and a scheduled unpin, until the peer reports the replica as pinned. Content that was
 /// never stored has lost no blocks, so its damage also ends when all local blocks are intact.
 final class EvidenceRules {
 
   private EvidenceRules() {}
 
   /// Returns the change with the evidence that follows from a command.
-  static Change record(Change change, Command command, Instant now, long version) {
+  ///
+  /// @param upgraded whether the store may contain [Evidence#root]
+  static Change record(
+      Change change, Command command, boolean upgraded, Instant now, long version) {
     Pin before = change.before();
     Pin after = change.after();
     if (before == null || after == null || !(change.outcome() instanceof Outcome.Done)) {
       return change;
     }
+    boolean keepsRoots = upgraded && DirectRules.hasDirect(after);
     SortedMap<String, Placement> placements = null;
     for (var entry : after.placements().entrySet()) {
       String peer = entry.getKey();
@@ -36,6 +45,11 @@ final class EvidenceRules {
           isRepaired(before, peer, command)
               ? Evidence.NONE
               : next(peer, before.placements().get(peer), entry.getValue(), command, now);
+      if (keepsRoots && !next.damaged()) {
+        next =
+            Objects.requireNonNullElse(
+                root(peer, before.placements().get(peer), entry.getValue(), command, now), next);
+      }
       if (!next.equals(entry.getValue().evidence())) {
         placements = placements == null ? new TreeMap<>(after.placements()) : placements;
         placements.put(peer, entry.getValue().with(next));
@@ -76,6 +90,34 @@ final class EvidenceRules {
     return wasPinned && !hashed
         ? old
         : new Evidence(hashed ? now : null, findings.synced() ? now : null, false);
+  }
+
+  /// Returns the evidence of an unfinished placement whose daemon pins the root, or null.
+  private static @Nullable Evidence root(
+      String peer, @Nullable Placement before, Placement after, Command command, Instant now) {
+    if (before == null || after.status().isSettled() || after.status().intent() != PinIntent.HELD) {
+      return null;
+    }
+    Evidence old = before.evidence();
+    if (command instanceof Command.Verify report && report.peer().equals(peer) && !report.held()) {
+      return null;
+    }
+    if (command instanceof Command.Acknowledge report && report.peer().equals(peer)) {
+      Findings findings = report.findings();
+      if (findings.rootBytes() > 0) {
+        // Each progress report of one attempt repeats the finding.
+        boolean repeated =
+            old.root() && before.status() == PlacementStatus.PINNING && old.hashed() != null;
+        return repeated ? old : new Evidence(now, findings.synced() ? now : null, false, true);
+      }
+      if (Cause.of(report.error()) == Cause.NO_ROOT) {
+        return null;
+      }
+    }
+    // A change of the pin's mode queues a pinned placement again.
+    return old.root()
+        ? old
+        : before.status().isSettled() ? new Evidence(null, null, false, true) : null;
   }
 
   private static boolean isRepaired(Pin pin, String peer, Command command) {

@@ -48,7 +48,13 @@ public final class LoadRules {
   public static PinRequest onlyRequest(Pin pin) {
     RequestRef ref = pin.requests().getFirst();
     return new PinRequest(
-        ref.id(), pin.cid(), ref.keyed(), pin.spec(), pin.created(), pin.status(), pin.version());
+        ref.id(),
+        pin.cid(),
+        ref.keyed(),
+        pin.spec(),
+        pin.created(),
+        pin.statusOf(ref),
+        pin.version());
   }
 
   private static Command.Want want(Submission submission) {

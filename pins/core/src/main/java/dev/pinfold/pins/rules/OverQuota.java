@@ -102,10 +102,7 @@ public final class OverQuota {
         .map(RequestRef::owner)
         .distinct()
         .forEach(owner -> events.add(new PinEvent(now, PinEvent.Kind.FAILED, owner, "", error)));
-    return pin.withRequests(
-        pin.requests().stream().map(ref -> failing.test(ref) ? ref.rejected() : ref).toList(),
-        pin.spec(),
-        pin.created());
+    return pin.withRequests(pin.requests().map(ref -> failing.test(ref) ? ref.rejected() : ref));
   }
 
   private static int stopped(Collection<Placement> placements) {

@@ -10,6 +10,7 @@ import dev.pinfold.model.PinRequest;
 import dev.pinfold.model.Placement;
 import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.model.RequestId;
+import dev.pinfold.model.Requests;
 import dev.pinfold.model.Requirement;
 import dev.pinfold.pins.Allocator;
 import dev.pinfold.pins.Command;
@@ -25,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -37,7 +39,7 @@ import org.jspecify.annotations.Nullable;
 /// created again.
 ///
 /// This class handles the commands on placements. [RequestRules] handles the commands on requests,
-/// and [PlacementRules] assigns peers.
+/// [PlacementRules] assigns peers, and [StatusRules] derives the status of each request.
 ///
 /// The rules are pure functions, with no clock, randomness or I/O.
 public final class PinRules {
@@ -62,9 +64,22 @@ public final class PinRules {
           "another server changed the pin during this request; retry the request");
 
   private final RetryPolicy retries;
+  private final BooleanSupplier upgraded;
 
   public PinRules(RetryPolicy retries) {
+    this(retries, () -> true);
+  }
+
+  private PinRules(RetryPolicy retries, BooleanSupplier upgraded) {
     this.retries = retries;
+    this.upgraded = upgraded;
+  }
+
+  /// Returns rules that write only what release 1.0.0 can read until a store [is
+  /// upgraded][dev.pinfold.pins.PinStore#isUpgraded]. All requests have the status of their pin
+  /// until then.
+  public PinRules forStore(BooleanSupplier isUpgraded) {
+    return new PinRules(retries, isUpgraded);
   }
 
   /// Computes the change that `command` makes to `pin`.
@@ -87,16 +102,43 @@ public final class PinRules {
                 RequestRules.release(pin, release, requests, now, version);
             case Command.HandOver over -> RequestRules.handOver(pin, over, requests, now, version);
             case Command.Assign assign -> assign(require(pin), assign, now, version);
-            case Command.Acknowledge acknowledge -> acknowledge(pin, acknowledge, now, version);
+            case Command.Acknowledge acknowledge ->
+                DirectRules.measured(
+                    acknowledge(pin, acknowledge, now, version), acknowledge, now, version);
             case Command.Recover recover -> recover(require(pin), recover, now, version);
             case Command.Verify verify -> verify(pin, verify, now, version);
           };
-      change = PlacementRules.releaseSuspended(change, now, version);
-      return EvidenceRules.record(
-          DirectRules.complete(change, now, version), command, now, version);
+      return complete(change, command, now, version);
     } catch (ProblemException e) {
       return Change.nothing(pin, new Outcome.Refused(e.problem()));
     }
+  }
+
+  /// Adds the effects that all commands have in common.
+  private Change complete(Change direct, Command command, Instant now, long version) {
+    boolean isUpgraded = upgraded.getAsBoolean();
+    Change change = PlacementRules.releaseSuspended(direct, now, version);
+    change = DirectRules.complete(change, now, version);
+    change = EvidenceRules.record(change, command, isUpgraded, now, version);
+    Pin pin = change.after();
+    // A sweep converts the pins of earlier releases with assignments that change nothing else.
+    boolean reviews = command instanceof Command.Assign || command instanceof Command.Recover;
+    if (pin != null && (change.changesPin() || reviews)) {
+      Pin next = DirectRules.stored(pin, isUpgraded);
+      if (isUpgraded) {
+        Requests requests = StatusRules.restate(change, next, command).paged();
+        next = isSame(requests, next.requests()) ? next : next.withRequests(requests);
+      }
+      if (!isSame(next, pin)) {
+        change = change.with(next.with(next.placements(), next.status(), now, version));
+      }
+    }
+    return DirectRules.withInternalRequests(change);
+  }
+
+  @SuppressWarnings("ReferenceEquality") // The rules return their argument if nothing changes.
+  private static boolean isSame(Object one, Object other) {
+    return one == other;
   }
 
   static Change assign(Pin pin, Command.Assign assign, Instant now, long version) {

@@ -46,6 +46,8 @@ public final class PlacementRules {
     NONE,
     /// Peers that failed.
     FAILED,
+    /// Peers that have not reported the pin.
+    UNFINISHED,
     /// All peers, as what they are to pin has changed.
     ALL
   }
@@ -68,7 +70,7 @@ public final class PlacementRules {
   }
 
   private static boolean isOutside(Pin pin, String peer, Topology topology) {
-    return !pin.spec().userAllocations().isEmpty() && topology.isOutside(Requirement.of(pin), peer);
+    return pin.hasClasses() && topology.isOutside(Requirement.of(pin), peer);
   }
 
   private static boolean endsWithDrain(Pin pin, String peer, Topology topology) {
@@ -394,6 +396,7 @@ public final class PlacementRules {
         || switch (retry) {
           case NONE -> false;
           case FAILED -> status == PlacementStatus.FAILED;
+          case UNFINISHED -> !status.isSettled();
           case ALL -> true;
         };
   }
@@ -475,11 +478,11 @@ public final class PlacementRules {
   /// even if it has too few peers, and must not delay or fail the other requests then.
   private static int needed(Pin pin, SortedMap<String, Placement> placements) {
     int min = pin.replicationMin();
-    if (pin.requests().size() > 1 && !PlacementNotes.labels(pin).isEmpty()) {
+    if (pin.requests().size() > 1 && pin.hasClasses()) {
       long viable =
           placements.values().stream().filter(each -> isPinned(each) || isFetching(each)).count();
       min =
-          pin.requests().stream()
+          pin.requests().kinds().stream()
               .filter(RequestRef::isActive)
               .mapToInt(RequestRef::replicationMin)
               .filter(own -> own <= viable)

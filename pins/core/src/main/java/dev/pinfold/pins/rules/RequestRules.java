@@ -13,13 +13,13 @@ import dev.pinfold.model.PinType;
 import dev.pinfold.model.PlacementNotes;
 import dev.pinfold.model.RequestId;
 import dev.pinfold.model.RequestRef;
+import dev.pinfold.model.Requests;
 import dev.pinfold.pins.Command;
 import dev.pinfold.pins.Outcome;
 import dev.pinfold.pins.PinEvent;
 import dev.pinfold.pins.rules.PlacementRules.Retry;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
@@ -69,11 +69,12 @@ final class RequestRules {
     if (before == null && !id.isRetention() && OverQuota.hasFailed(found)) {
       found = OverQuota.rejectFailed(found, now, events);
     }
-    List<RequestRef> refs = with(found.requests(), id, want);
+    Requests refs = with(found.requests(), RequestRef.of(id, want.keyed(), spec));
     if (refs.size() > LARGE_REQUESTS_MAX
         && isLarge(spec)
         && (before == null || !isLarge(before.spec()))
-        && refs.stream().filter(ref -> ref.owner() == id.owner()).count() > LARGE_REQUESTS_MAX) {
+        && refs.ofOwner(id.owner()).size() > LARGE_REQUESTS_MAX) {
+
       throw new ProblemException(
           Problem.of(
                   Problem.Kind.LIMIT,
@@ -82,10 +83,9 @@ final class RequestRules {
               .with("allowed", LARGE_REQUESTS_MAX));
     }
     Pin wanted =
-        id.equals(RequestRef.leading(refs))
-            ? found.withRequests(refs, spec, want.created())
-            : found.withRequests(refs, found.spec(), found.created());
-    wanted = PlacementNotes.carry(found, wanted, id, spec);
+        id.equals(RequestRef.leading(refs.kinds()))
+            ? PlacementNotes.led(found, refs, spec, want.created())
+            : found.withRequests(refs);
     PinEvent.Kind kind = before == null ? PinEvent.Kind.REQUESTED : PinEvent.Kind.CHANGED;
     events.add(PinEvent.by(id.owner(), kind, now));
     // A new request gets its own attempts, unless the content is already pinned.
@@ -97,6 +97,13 @@ final class RequestRules {
       // Peers have only the first block, and have measured only that.
       wanted = Charges.isSingleBlock(pin) ? wanted : wanted.withSize(0);
       retry = Retry.ALL;
+    } else if (before == null
+        && !id.isRetention()
+        && spec.mode() == PinMode.DIRECT
+        && wanted.mode() == PinMode.RECURSIVE
+        && found.status() != PinStatus.PINNED) {
+      // A new work item makes each peer pin and report the root block before it fetches the rest.
+      retry = Retry.UNFINISHED;
     }
     Pin after = PlacementRules.place(wanted, want.allocator(), spec, retry, now, version, events);
     PinRequest request =
@@ -138,10 +145,9 @@ final class RequestRules {
   }
 
   /// The requests with the one that is made or changed, in the order of their ids.
-  private static List<RequestRef> with(List<RequestRef> others, RequestId id, Command.Want want) {
-    List<RequestRef> refs = new ArrayList<>(others);
-    boolean isNew = !refs.removeIf(ref -> ref.id().equals(id));
-    if (refs.size() >= PinRules.REQUESTS_MAX) {
+  private static Requests with(Requests refs, RequestRef ref) {
+    boolean isNew = refs.find(ref.id()) == null;
+    if (isNew && refs.size() >= PinRules.REQUESTS_MAX) {
       throw new ProblemException(
           Problem.of(
                   Problem.Kind.LIMIT,
@@ -151,8 +157,7 @@ final class RequestRules {
     }
     if (isNew
         && refs.size() >= PinRules.OWN_REQUESTS_MAX
-        && refs.stream().filter(ref -> ref.owner() == id.owner()).count()
-            >= PinRules.OWN_REQUESTS_MAX) {
+        && refs.ofOwner(ref.owner()).size() >= PinRules.OWN_REQUESTS_MAX) {
       throw new ProblemException(
           Problem.of(
                   Problem.Kind.LIMIT,
@@ -160,12 +165,7 @@ final class RequestRules {
                   "the owner has reached the maximum number of pin requests for this CID")
               .with("allowed", PinRules.OWN_REQUESTS_MAX));
     }
-    PinSpec spec = want.spec();
-    refs.add(
-        new RequestRef(
-            id, want.keyed(), spec.mode(), spec.replicationMin(), spec.replicationMax()));
-    refs.sort(Comparator.comparing(RequestRef::id));
-    return refs;
+    return refs.with(ref);
   }
 
   /// Removes a request. The pin stays until its peers have unpinned it.
@@ -193,15 +193,13 @@ final class RequestRules {
       // It was prolonged since it was found to have expired.
       return Change.nothing(pin, new Outcome.Done(pin, request, false));
     }
-    List<RequestRef> refs = new ArrayList<>(pin.requests());
-    refs.remove(mine);
-    RequestId lead = RequestRef.leading(refs);
-    Pin left = pin.withRequests(refs, pin.spec(), pin.created());
+    Requests refs = pin.requests().without(mine.id());
+    Pin left = pin.withRequests(refs);
+    RequestId lead = left.lead();
     if (lead != null && !lead.equals(pin.lead())) {
       PinRequest next = Objects.requireNonNull(requests.apply(lead));
-      left = pin.withRequests(refs, next.spec(), next.created());
+      left = PlacementNotes.led(pin, refs, next.spec(), next.created());
     }
-    left = PlacementNotes.carry(pin, left, mine.id(), PinSpec.DEFAULT);
     if (left.isReleased() && left.mode() != pin.mode()) {
       // The mode now comes from a rejected request, and no longer says what was measured.
       left = left.withSize(0);
@@ -229,7 +227,7 @@ final class RequestRules {
       Function<RequestId, @Nullable PinRequest> requests,
       Instant now,
       long version) {
-    RequestRef old = pin == null ? null : find(pin, over.id());
+    RequestRef old = pin == null ? null : pin.requests().find(over.id());
     PinRequest request = old == null ? null : requests.apply(old.id());
     if (pin == null || old == null || request == null) {
       throw PinRules.notPinned();
@@ -239,15 +237,11 @@ final class RequestRules {
     }
     boolean isKeyed = old.keyed() && keyed(pin, over.to()) == null;
     RequestId id = old.id().of(over.to());
-    List<RequestRef> refs = new ArrayList<>(pin.requests());
-    refs.remove(old);
-    refs.add(new RequestRef(id, isKeyed, old.mode(), old.replicationMin(), old.replicationMax()));
-    refs.sort(Comparator.comparing(RequestRef::id));
-    RequestId lead = Objects.requireNonNull(RequestRef.leading(refs));
+    Requests refs = pin.requests().without(old.id()).with(old.withId(id, isKeyed));
+    RequestId lead = Objects.requireNonNull(RequestRef.leading(refs.kinds()));
     PinRequest leading = lead.equals(id) ? request : Objects.requireNonNull(requests.apply(lead));
     Pin after =
-        PlacementNotes.carry(
-                pin, pin.withRequests(refs, leading.spec(), leading.created()), id, request.spec())
+        PlacementNotes.led(pin, refs, leading.spec(), leading.created())
             .with(pin.placements(), pin.status(), now, version);
     PinRequest made =
         new PinRequest(
@@ -265,26 +259,17 @@ final class RequestRules {
     if (want.keyed()) {
       return keyed(pin, want.id().owner());
     }
-    return want.expectedVersion() == null ? null : find(pin, want.id());
+    return want.expectedVersion() == null ? null : pin.requests().find(want.id());
   }
 
   private static @Nullable RequestRef find(Pin pin, Command.Release release) {
     RequestId id = release.id();
-    return id == null ? keyed(pin, release.owner()) : find(pin, id);
-  }
-
-  private static @Nullable RequestRef find(Pin pin, RequestId id) {
-    for (RequestRef ref : pin.requests()) {
-      if (ref.id().equals(id)) {
-        return ref;
-      }
-    }
-    return null;
+    return id == null ? keyed(pin, release.owner()) : pin.requests().find(id);
   }
 
   private static @Nullable RequestRef keyed(Pin pin, int owner) {
-    for (RequestRef ref : pin.requests()) {
-      if (ref.keyed() && ref.owner() == owner) {
+    for (RequestRef ref : pin.requests().ofOwner(owner)) {
+      if (ref.keyed()) {
         return ref;
       }
     }

@@ -277,7 +277,7 @@ public final class ByteQuotas {
   /// A stored root block can lack a size, because it is measured after the pin is reported. A pin
   /// with a record of the block's size can also be queued while its peers have the block.
   private static boolean mayStoreRootBlock(Pin pin) {
-    return pin.size() > 0 || pin.status() == PinStatus.PINNED || Charges.blockSize(pin) != null;
+    return pin.size() > 0 || pin.status() == PinStatus.PINNED || Charges.rootSize(pin) >= 0;
   }
 
   /// Rejects the replacement of a request while the previous version, which is about to be

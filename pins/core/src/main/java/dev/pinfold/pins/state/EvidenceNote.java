@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
 public final class EvidenceNote {
 
   private static final Pattern NOTE =
-      Pattern.compile("\\[(?:hashed=(-?\\d{1,18});)?(?:synced=(-?\\d{1,18});)?(damaged;)?]\\z");
+      Pattern.compile(
+          "\\[(?:hashed=(-?\\d{1,18});)?(?:synced=(-?\\d{1,18});)?(damaged;)?(root;)?]\\z");
 
   private EvidenceNote() {}
 
@@ -31,7 +32,8 @@ public final class EvidenceNote {
         + "["
         + time("hashed", evidence.hashed(), placement.observed())
         + time("synced", evidence.synced(), placement.observed())
-        + (evidence.damaged() ? "damaged;]" : "]");
+        + (evidence.damaged() ? "damaged;" : "")
+        + (evidence.root() ? "root;]" : "]");
   }
 
   private static String time(String name, @Nullable Instant time, Instant observed) {
@@ -55,7 +57,8 @@ public final class EvidenceNote {
         new Evidence(
             time(note.group(1), stored.observed()),
             time(note.group(2), stored.observed()),
-            note.group(3) != null));
+            note.group(3) != null,
+            note.group(4) != null));
   }
 
   private static @Nullable Instant time(@Nullable String millis, Instant observed) {

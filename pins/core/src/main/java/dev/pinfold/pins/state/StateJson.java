@@ -16,18 +16,26 @@ import com.fasterxml.jackson.databind.ser.std.StdDelegatingSerializer;
 import com.fasterxml.jackson.databind.ser.std.StdScalarSerializer;
 import com.fasterxml.jackson.databind.util.StdConverter;
 import dev.pinfold.model.Cid;
+import dev.pinfold.model.Pin;
+import dev.pinfold.model.PinMode;
+import dev.pinfold.model.PinSpec;
+import dev.pinfold.model.PinStatus;
 import dev.pinfold.model.Placement;
+import dev.pinfold.model.PlacementNotes;
 import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.model.RequestId;
+import dev.pinfold.model.RequestRef;
+import dev.pinfold.model.Requests;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Instant;
+import java.util.List;
+import java.util.SortedMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Serializes [state lines][StateLine] and the orders of jobs as JSON. The field names are the
-/// names of the
-/// record components, so renaming a component changes the stored format.
+/// names of the record components, so renaming a component changes the stored format.
 public final class StateJson {
 
   public static final JsonMapper MAPPER = mapper();
@@ -71,6 +79,84 @@ public final class StateJson {
     }
   }
 
+  /// A pin with all its requests, whose labels are [notes][PlacementNotes#storedSpec].
+  private record StoredPin(
+      Cid cid,
+      PinSpec spec,
+      Instant created,
+      @Nullable RequestId lead,
+      List<StoredRef> requests,
+      List<String> allocations,
+      SortedMap<String, Placement> placements,
+      PinStatus status,
+      long size,
+      @Nullable Long rootSize,
+      Instant updated,
+      long version) {}
+
+  /// @param state the [state code][RequestRef#stateCode]; null for 0
+  private record StoredRef(
+      RequestId id,
+      boolean keyed,
+      PinMode mode,
+      int replicationMin,
+      int replicationMax,
+      @Nullable Integer state) {
+    static StoredRef of(RequestRef ref) {
+      return new StoredRef(
+          ref.id(),
+          ref.keyed(),
+          ref.mode(),
+          ref.replicationMin(),
+          ref.replicationMax(),
+          ref.stateCode() == 0 ? null : ref.stateCode());
+    }
+
+    RequestRef decode() {
+      return new RequestRef(id, keyed, mode, replicationMin, replicationMax)
+          .withStateCode(state == null ? 0 : state);
+    }
+  }
+
+  private static final class PinEncoder extends StdConverter<Pin, StoredPin> {
+    @Override
+    public StoredPin convert(Pin pin) {
+      return new StoredPin(
+          pin.cid(),
+          PlacementNotes.storedSpec(pin, pin.requests()),
+          pin.created(),
+          pin.lead(),
+          pin.requests().stream().map(StoredRef::of).toList(),
+          pin.allocations(),
+          pin.placements(),
+          pin.status(),
+          pin.size(),
+          pin.rootSize() == 0 ? null : pin.rootSize(),
+          pin.updated(),
+          pin.version());
+    }
+  }
+
+  private static final class PinDecoder extends StdConverter<StoredPin, Pin> {
+    @Override
+    public Pin convert(StoredPin pin) {
+      return PlacementNotes.fromStored(
+          new Pin(
+              pin.cid,
+              pin.spec,
+              pin.created,
+              pin.lead,
+              Requests.of(pin.requests.stream().map(StoredRef::decode).toList()),
+              pin.allocations,
+              pin.placements,
+              pin.status,
+              pin.size,
+              pin.rootSize == null ? 0 : pin.rootSize,
+              pin.updated,
+              pin.version));
+    }
+  }
+
   private StateJson() {}
 
   public static byte[] write(Object record) {
@@ -97,7 +183,9 @@ public final class StateJson {
     return JsonMapper.builder()
         .addModule(texts)
         .addModule(
-            new SimpleModule("placements")
+            new SimpleModule("pins")
+                .addSerializer(Pin.class, new StdDelegatingSerializer(new PinEncoder()))
+                .addDeserializer(Pin.class, new StdDelegatingDeserializer<>(new PinDecoder()))
                 .addSerializer(Placement.class, new StdDelegatingSerializer(new Encoder()))
                 .addDeserializer(Placement.class, new StdDelegatingDeserializer<>(new Decoder())))
         .visibility(PropertyAccessor.GETTER, Visibility.NONE)

@@ -66,7 +66,7 @@ public record StateSearch(Services services) {
     do {
       PinStore.PinPage page =
           services.store().unsettled(Set.of(PlacementStatus.FAILED), SCAN_PAGE, token);
-      page.pins().stream().filter(RequestState::isRetrying).forEach(pin -> add(owner, pin, found));
+      page.pins().forEach(pin -> add(owner, pin, RequestState.RETRYING, found));
       scanned += Math.max(1, page.pins().size());
       token = page.next();
     } while (token != null && scanned < SCANNED_MAX && found.size() < FOUND_MAX);
@@ -88,21 +88,26 @@ public record StateSearch(Services services) {
       throw e;
     }
     for (Pin pin : PinBatches.abridged(services.store(), page.cids())) {
-      if (pin != null && outages.isUnavailable(pin) && found.size() < FOUND_MAX) {
-        add(owner, pin, found);
+      if (pin != null && found.size() < FOUND_MAX) {
+        add(owner, pin, RequestState.UNAVAILABLE, found);
       }
     }
     return page.next() == null && found.size() < FOUND_MAX && services.health().hasCountedPeers();
   }
 
-  private static void add(int owner, Pin pin, Map<RequestId, PinStatus> found) {
-    for (RequestRef ref : pin.requests()) {
-      if (ref.isActive()
-          && !ref.id().isRetention()
-          && (owner == RequestSearch.EVERYBODY || owner == ref.owner())) {
-        found.put(ref.id(), pin.status());
+  private void add(int owner, Pin pin, RequestState state, Map<RequestId, PinStatus> found) {
+    for (RequestRef ref :
+        owner == RequestSearch.EVERYBODY ? pin.requests() : pin.requests().ofOwner(owner)) {
+      if (ref.isActive() && !ref.id().isRetention() && stateOf(pin, ref.id()) == state) {
+        found.put(ref.id(), pin.statusOf(ref));
       }
     }
+  }
+
+  /// Returns null if the request is gone.
+  private @Nullable RequestState stateOf(@Nullable Pin pin, RequestId id) {
+    Pin own = services.peers().topology().view(pin, id);
+    return own == null ? null : RequestState.of(own, services.peers().outages());
   }
 
   /// Returns an owner's counts, or null for all owners if they are too many.
@@ -185,14 +190,17 @@ public record StateSearch(Services services) {
       return page;
     }
     List<Cid> cids = page.requests().stream().map(PinRequest::cid).distinct().toList();
-    Set<Cid> derived =
+    Map<Cid, Pin> pins =
         PinBatches.abridged(services.store(), cids).stream()
             .filter(Objects::nonNull)
-            .filter(pin -> RequestState.of(pin, outages).isDerived())
-            .map(Pin::cid)
-            .collect(Collectors.toSet());
+            .collect(Collectors.toMap(Pin::cid, pin -> pin));
     return new RequestSearch.Page(
-        page.requests().stream().filter(request -> !derived.contains(request.cid())).toList(),
+        page.requests().stream()
+            .filter(request -> {
+              RequestState now = stateOf(pins.get(request.cid()), request.id());
+              return now == null || !now.isDerived();
+            })
+            .toList(),
         page.next());
   }
 

@@ -108,10 +108,9 @@ public final class TierChanges {
   public void afterReads(List<EgressBatch.Reads> reads) {
     List<Cid> cids =
         reads.stream()
-            .filter(
-                each ->
-                    each.payers().keySet().stream()
-                        .anyMatch(owner -> hasPeriods(classes.of(owner).policy())))
+            .filter(each ->
+                each.payers().keySet().stream()
+                    .anyMatch(owner -> hasPeriods(classes.of(owner).policy())))
             .map(each -> Cid.parse(each.cid()))
             .toList();
     Instant now = clock.instant();
@@ -171,13 +170,12 @@ public final class TierChanges {
 
   private void remind(Map<Cid, Review> reviews, Instant now) {
     Map<Cid, Instant> times = new LinkedHashMap<>();
-    reviews.forEach(
-        (cid, review) -> {
-          Instant due = review.moves().isEmpty() ? review.due() : now.plusSeconds(1);
-          if (due != null) {
-            times.put(cid, due);
-          }
-        });
+    reviews.forEach((cid, review) -> {
+      Instant due = review.moves().isEmpty() ? review.due() : now.plusSeconds(1);
+      if (due != null) {
+        times.put(cid, due);
+      }
+    });
     index.add(times);
   }
 
@@ -195,13 +193,13 @@ public final class TierChanges {
   }
 
   private Review review(Pin pin, Map<Integer, Setting> settings, Instant now) {
-    Map<RequestId, TierLabel> labels = PlacementNotes.tiers(pin);
+
     Map<Integer, RecentReads> reads = null;
     List<Move> moves = new ArrayList<>();
     Instant earliest = null;
     boolean popular = false;
     for (RequestRef ref : pin.requests()) {
-      TierLabel label = labels.get(ref.id());
+      TierLabel label = ref.tier();
       if (label == null
           || !label.inherited()
           || !ref.isActive()

@@ -288,7 +288,7 @@ public final class TrackedNames {
     if (pin.hasRejected(version.request()) || OverQuota.hasFailed(pin)) {
       return new NameError(ErrorCodes.QUOTA_EXCEEDED, OverQuota.REJECTED, pin.updated(), pin.cid());
     }
-    if (pin.status() != PinStatus.FAILED) {
+    if (pin.statusOf(version.request()) != PinStatus.FAILED) {
       return null;
     }
     String cause =

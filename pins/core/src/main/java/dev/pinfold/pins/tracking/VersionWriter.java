@@ -223,8 +223,7 @@ record VersionWriter(Services services, NameRecords records) {
       return false;
     }
     Instant since = Instant.ofEpochMilli(version.request().millis());
-    boolean safe =
-        Assessment.of(pin, services.peers().confirmations(), now).isSafeFor(pin, ref, since);
+    boolean safe = Assessment.of(pin, services.peers().confirmations(), now).isSafeFor(ref, since);
     if (!safe) {
       services.pins().evidence().forRequest(pin, ref, since);
     }

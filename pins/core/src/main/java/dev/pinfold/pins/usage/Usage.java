@@ -2,9 +2,11 @@ package dev.pinfold.pins.usage;
 
 import dev.pinfold.model.Charges;
 import dev.pinfold.model.Pin;
+import dev.pinfold.model.RequestRef;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /// An amount of stored content, or a difference between two amounts. A CID counts once for each
@@ -38,35 +40,44 @@ public record Usage(long pins, long bytes) {
     if (before != null
         && after != null
         && before.size() == after.size()
+        && before.rootSize() == after.rootSize()
         && before.requests().equals(after.requests())) {
       return Map.of();
     }
     return subtract(before, after, Charges::of);
   }
 
-  /// Returns the [#differences] of the owners and those of their class and tier accounts,
-  /// which have negative numbers. A store counts both alike.
+  /// Returns the [#differences] of the owners and those of their class and tier accounts, which
+  /// have negative numbers. A store counts both alike.
   public static Map<Integer, Usage> counterDifferences(@Nullable Pin before, @Nullable Pin after) {
     Map<Integer, Usage> owners = differences(before, after);
-    if ((before == null || before.spec().userAllocations().isEmpty())
-        && (after == null || after.spec().userAllocations().isEmpty())) {
+    if (!hasLabels(before) && !hasLabels(after)) {
       return owners;
     }
     Map<Integer, Usage> all = subtract(before, after, Charges::ofAccounts);
-    all.putAll(subtract(before, after, Charges::ofTiers));
     all.putAll(owners);
     return all;
   }
 
+  private static boolean hasLabels(@Nullable Pin pin) {
+    return pin != null
+        && (pin.hasClasses()
+            || pin.requests().kinds().stream().anyMatch(ref -> ref.tier() != null));
+  }
+
   private static Map<Integer, Usage> subtract(
-      @Nullable Pin before, @Nullable Pin after, Function<Pin, Map<Integer, Long>> charges) {
+      @Nullable Pin before,
+      @Nullable Pin after,
+      BiFunction<Pin, List<RequestRef>, Map<Integer, Long>> charges) {
     Map<Integer, Usage> differences = new HashMap<>();
     if (after != null) {
-      charges.apply(after).forEach((owner, bytes) -> differences.put(owner, new Usage(1, bytes)));
+      charges
+          .apply(after, Charges.affected(after, before))
+          .forEach((owner, bytes) -> differences.put(owner, new Usage(1, bytes)));
     }
     if (before != null) {
       charges
-          .apply(before)
+          .apply(before, Charges.affected(before, after))
           .forEach((owner, bytes) -> differences.merge(owner, new Usage(-1, -bytes), Usage::plus));
       differences.values().removeIf(ZERO::equals);
     }

@@ -24,7 +24,7 @@ public record EvidenceRequests(
   /// Requests the evidence for [Assessment#isSafeFor].
   public void forRequest(Pin pin, RequestRef request, Instant since) {
     Assessment assessment = Assessment.of(pin, fleet.get(), clock.instant());
-    request(pin, assessment, assessment.checksFor(pin, request, since));
+    request(pin, assessment, assessment.checksFor(request, since));
   }
 
   /// Requests the evidence for [Assessment#hasSafeMinimum].

@@ -110,7 +110,7 @@ public final class CqlPinStore implements MovablePinStore {
 
   private CqlPinStore(Cql cql, PinRules rules, Clock clock, Writers writers, KnownPins known) {
     this.cql = cql;
-    this.rules = rules;
+    this.rules = rules.forStore(writers::isUpgraded);
     this.known = known;
     this.writers = writers;
 
@@ -215,7 +215,7 @@ public final class CqlPinStore implements MovablePinStore {
   /// @param clock of rules, events and due times
   /// @param node name of this node, for people
   /// @throws ProblemException `store_unavailable`, `store_clock_differs`,
-  ///     `store_writers_exhausted`, `store_pins_misplaced`, `load_unfinished`, `upgrade_incomplete`
+  ///   `store_writers_exhausted`, `store_pins_misplaced`, `load_unfinished`, `upgrade_incomplete`
   public static CqlPinStore open(Cql cql, PinRules rules, Clock clock, String node) {
     requireWellPlaced(cql);
     CqlPinStore store = openToCheck(cql, rules, clock, node);

@@ -12,8 +12,8 @@ import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinRequest;
 import dev.pinfold.model.PinStatus;
+import dev.pinfold.model.RequestChange;
 import dev.pinfold.model.RequestId;
-import dev.pinfold.model.RequestRef;
 import dev.pinfold.pins.Command;
 import dev.pinfold.pins.Operation;
 import dev.pinfold.pins.Outcome;
@@ -25,11 +25,11 @@ import java.time.Clock;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Applies commands inside transactions: reads a pin, applies the rules, writes the result.
@@ -39,10 +39,13 @@ final class CommandWriter {
 
   private final Versions versions;
   private final PeerAliases aliases;
+  private final PinRecords records;
   private final PinRules rules;
   private final Clock clock;
 
-  CommandWriter(Versions versions, PeerAliases aliases, PinRules rules, Clock clock) {
+  CommandWriter(
+      Versions versions, PeerAliases aliases, PinRules rules, Clock clock, PinRecords records) {
+    this.records = records;
     this.aliases = aliases;
     this.versions = versions;
     this.rules = rules;
@@ -133,7 +136,7 @@ final class CommandWriter {
     Cid cid = submission.command().cid();
     String id = cid.toString();
     ValueReader document = transaction.read(DocumentPinStore.PINS, id);
-    Pin pin = document == null ? null : PinDocument.decode(cid, document, aliases);
+    Pin pin = document == null ? null : records.decode(cid, document, transaction::read);
     long version = versions.next();
     Instant now = Instant.ofEpochMilli(clock.millis());
     Function<RequestId, @Nullable PinRequest> requests = wanted -> request(transaction, wanted);
@@ -179,6 +182,7 @@ final class CommandWriter {
       transaction.put(
           DocumentPinStore.PINS, id, out -> PinDocument.write(after, log, aliases, out));
     }
+    records.writePages(transaction, id, before, after);
     counting.placed(before, -1);
     counting.placed(after, 1);
     for (PinRequest request : change.put()) {
@@ -188,7 +192,7 @@ final class CommandWriter {
               RequestKey.of(request.id()),
               out -> RequestDocument.write(request, out));
       if (!made) {
-        if (before == null || !has(before, request.id())) {
+        if (before == null || before.requests().find(request.id()) == null) {
           throw new ProblemException(
               Problem.of(
                       Problem.Kind.CONFLICT,
@@ -216,40 +220,20 @@ final class CommandWriter {
       Change change,
       Pin before,
       Pin after) {
-    Set<RequestId> rejected = new HashSet<>();
-    for (RequestRef ref : before.requests()) {
-      if (ref.isRejected()) {
-        rejected.add(ref.id());
-      }
-    }
-    for (RequestRef ref : after.requests()) {
-      PinStatus had = rejected.contains(ref.id()) ? PinStatus.FAILED : before.status();
-      PinStatus has = after.statusOf(ref);
-      if (has == had) {
-        continue;
-      }
-      boolean written = false;
-      for (PinRequest request : change.put()) {
-        written |= request.id().equals(ref.id());
-      }
-      if (!written) {
+    Set<RequestId> written = change.put().stream().map(PinRequest::id).collect(Collectors.toSet());
+    for (RequestChange request : RequestChange.between(before, after)) {
+      PinStatus had = request.had();
+      PinStatus has = request.has();
+      if (had != null && has != null && had != has && !written.contains(request.id())) {
+
         byte[] status = DocumentPinStore.utf8(Integer.toString(has.number()));
-        String key = RequestKey.of(ref.id());
+        String key = RequestKey.of(request.id());
         // Every writer of a request locks its pin first, so this unplanned lock is free.
         transaction.lockForUpdate(DocumentPinStore.REQUESTS, key);
         transaction.set(DocumentPinStore.REQUESTS, key, STATUS, status);
-        counting.request(ref.owner(), had, -1);
-        counting.request(ref.owner(), has, 1);
+        counting.request(request.id().owner(), had, -1);
+        counting.request(request.id().owner(), has, 1);
       }
     }
-  }
-
-  private static boolean has(Pin pin, RequestId id) {
-    for (RequestRef ref : pin.requests()) {
-      if (ref.id().equals(id)) {
-        return true;
-      }
-    }
-    return false;
   }
 }

@@ -56,6 +56,7 @@ import org.jspecify.annotations.Nullable;
 /// |---|---|---|
 /// | `pins` | CID | see [PinDocument] |
 /// | `requests` | [RequestKey] | see [RequestDocument] |
+/// | `request-pages` | CID and name | see [PinRecords] |
 /// | `events` | CID | see [EventsDocument] |
 /// | `peer-aliases` | alias | see [PeerAliases] |
 /// | `operations` | owner and operation id | the first outcome, until it expires |
@@ -85,6 +86,7 @@ public final class DocumentPinStore implements MovablePinStore {
   private final CommandWriter writing;
   private final ImageInstaller installing;
   private final PeerAliases aliases;
+  private final PinRecords records;
   private final FormatConversion conversion;
   private final Lists lists;
   private final RequestLists requests;
@@ -115,15 +117,17 @@ public final class DocumentPinStore implements MovablePinStore {
     boolean isNew = database.collection(PINS).indexes().isEmpty();
     this.writable = upgrade(database);
     this.aliases = new PeerAliases(database);
-    this.conversion = new FormatConversion(database, aliases);
+    this.records = new PinRecords(aliases);
+    this.conversion = new FormatConversion(database, aliases, records);
     Versions versions = new Versions(database);
-    this.writing = new CommandWriter(versions, aliases, rules, clock);
-    this.installing = new ImageInstaller(database, versions, aliases, writing);
-    this.lists = new Lists(database, aliases);
+    this.writing =
+        new CommandWriter(versions, aliases, rules.forStore(this::isUpgraded), clock, records);
+    this.installing = new ImageInstaller(database, versions, aliases, writing, records);
+    this.lists = new Lists(database, aliases, records);
     this.changes = new ChangeStream(database);
-    this.requests = new RequestLists(database);
-    this.usage = new DocumentUsage(database, aliases, clock);
-    this.placements = new PlacementIndex(database, aliases);
+    this.requests = new RequestLists(database, records);
+    this.usage = new DocumentUsage(database, aliases, clock, records);
+    this.placements = new PlacementIndex(database, aliases, records);
     database.repairAfterRollback(usage::invalidate);
     PinIndexes.create(database);
     if (writable) {
@@ -321,7 +325,18 @@ public final class DocumentPinStore implements MovablePinStore {
   @Override
   public @Nullable Pin pin(Cid cid) {
     ValueReader document = database.collection(PINS).read(cid.toString());
-    return document == null ? null : PinDocument.decode(cid, document, aliases);
+    try {
+      return document == null
+          ? null
+          : records.decode(
+              cid, document, (collection, id) -> database.collection(collection).read(id));
+    } catch (ProblemException e) {
+      if (e.problem().kind() != Problem.Kind.CORRUPT) {
+        throw e;
+      }
+      // A commit between the reads can have replaced a page of requests. A snapshot excludes that.
+      return pins(List.of(cid)).getFirst();
+    }
   }
 
   @Override
@@ -332,7 +347,7 @@ public final class DocumentPinStore implements MovablePinStore {
           view.read(PINS, cids.stream().map(Cid::toString).toList());
       for (int i = 0; i < cids.size(); i++) {
         ValueReader document = documents.get(i);
-        pins.add(document == null ? null : PinDocument.decode(cids.get(i), document, aliases));
+        pins.add(document == null ? null : records.decode(cids.get(i), document, view::read));
       }
     }
     return pins;

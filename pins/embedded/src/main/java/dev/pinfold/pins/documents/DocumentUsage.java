@@ -67,10 +67,12 @@ final class DocumentUsage implements UsageCounters {
 
   private final Database database;
   private final PeerAliases aliases;
+  private final PinRecords records;
   private final Clock clock;
   private volatile boolean complete;
 
-  DocumentUsage(Database database, PeerAliases aliases, Clock clock) {
+  DocumentUsage(Database database, PeerAliases aliases, Clock clock, PinRecords records) {
+    this.records = records;
     this.aliases = aliases;
     this.clock = clock;
     this.database = database;
@@ -89,13 +91,12 @@ final class DocumentUsage implements UsageCounters {
     void add(@Nullable Pin before, @Nullable Pin after, @Nullable Instant at) {
       total += Usage.storedBytes(after) - Usage.storedBytes(before);
       Usage.counterDifferences(before, after)
-          .forEach(
-              (owner, difference) -> {
-                current.merge(owner, difference, Usage::plus);
-                if (at != null) {
-                  addToDay(owner, difference, at);
-                }
-              });
+          .forEach((owner, difference) -> {
+            current.merge(owner, difference, Usage::plus);
+            if (at != null) {
+              addToDay(owner, difference, at);
+            }
+          });
     }
 
     Set<Integer> accounts() {
@@ -115,13 +116,9 @@ final class DocumentUsage implements UsageCounters {
 
     void addTo(DatabaseTransaction transaction, PeerAliases aliases) {
       transaction.add(TOTAL, total);
-      current.forEach(
-          (owner, usage) ->
-              CounterSet.USAGE.add(
-                  transaction,
-                  aliases,
-                  owner.toString(),
-                  new long[] {usage.pins(), usage.bytes()}));
+      current.forEach((owner, usage) ->
+          CounterSet.USAGE.add(
+              transaction, aliases, owner.toString(), new long[] {usage.pins(), usage.bytes()}));
       days.forEach((subject, values) -> CounterSet.DAYS.add(transaction, aliases, subject, values));
     }
   }
@@ -176,11 +173,10 @@ final class DocumentUsage implements UsageCounters {
   /// Commits the collected changes of days, and clears them.
   private void addDays(Deltas deltas) {
     if (!deltas.days.isEmpty()) {
-      database.transact(
-          transaction -> {
-            deltas.addTo(transaction, aliases);
-            return true;
-          });
+      database.transact(transaction -> {
+        deltas.addTo(transaction, aliases);
+        return true;
+      });
       deltas.days.clear();
     }
   }
@@ -198,11 +194,10 @@ final class DocumentUsage implements UsageCounters {
   /// Schedules a recount, because an earlier release has written to the store.
   void invalidate() {
     if (database.counter(CHECK) != 0 && database.counter(RECOUNT) == 0) {
-      database.transact(
-          transaction -> {
-            transaction.add(RECOUNT, Recount.FROM_NOW.ordinal());
-            return true;
-          });
+      database.transact(transaction -> {
+        transaction.add(RECOUNT, Recount.FROM_NOW.ordinal());
+        return true;
+      });
     }
   }
 
@@ -263,7 +258,7 @@ final class DocumentUsage implements UsageCounters {
           return;
         }
         corrections.add(
-            null, PinDocument.decode(Cid.parse(cursor.id()), cursor.read(), aliases), null);
+            null, records.decode(Cid.parse(cursor.id()), cursor.read(), view::read), null);
       }
       corrections.total -= view.counter(TOTAL);
       CounterSet.USAGE.forEach(
@@ -276,12 +271,11 @@ final class DocumentUsage implements UsageCounters {
         Instant now = clock.instant();
         corrections.current.forEach((owner, usage) -> corrections.addToDay(owner, usage, now));
       }
-      database.transact(
-          transaction -> {
-            clearChecks(view, transaction);
-            corrections.addTo(transaction, aliases);
-            return true;
-          });
+      database.transact(transaction -> {
+        clearChecks(view, transaction);
+        corrections.addTo(transaction, aliases);
+        return true;
+      });
     }
   }
 

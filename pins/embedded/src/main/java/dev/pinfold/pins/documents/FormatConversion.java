@@ -33,10 +33,12 @@ final class FormatConversion implements AutoCloseable {
 
   private final Database database;
   private final PeerAliases aliases;
+  private final PinRecords records;
   private final PeriodicTask task;
   private boolean started;
 
-  FormatConversion(Database database, PeerAliases aliases) {
+  FormatConversion(Database database, PeerAliases aliases, PinRecords records) {
+    this.records = records;
     this.database = database;
     this.aliases = aliases;
     this.task = new PeriodicTask("format-conversion", this::convert, RETRY);
@@ -62,18 +64,17 @@ final class FormatConversion implements AutoCloseable {
   }
 
   private void advance(FormatStage target) {
-    changeCounters(
-        (view, transaction) -> {
-          FormatStage stage = FormatStage.of(view);
-          if (stage == FormatStage.OLD) {
-            DocumentUsage.switchFormat(view, transaction);
-            for (PlacementStatus status : PlacementStatus.values()) {
-              String total = CounterSet.PLACEMENTS.oldName("", status.number());
-              transaction.add(total, -view.counter(total));
-            }
-          }
-          transaction.add(FormatStage.COUNTER, Math.max(0, target.ordinal() - stage.ordinal()));
-        });
+    changeCounters((view, transaction) -> {
+      FormatStage stage = FormatStage.of(view);
+      if (stage == FormatStage.OLD) {
+        DocumentUsage.switchFormat(view, transaction);
+        for (PlacementStatus status : PlacementStatus.values()) {
+          String total = CounterSet.PLACEMENTS.oldName("", status.number());
+          transaction.add(total, -view.counter(total));
+        }
+      }
+      transaction.add(FormatStage.COUNTER, Math.max(0, target.ordinal() - stage.ordinal()));
+    });
   }
 
   /// Counters have no locks, so the lock on an unused id excludes other stores on this database.
@@ -118,15 +119,14 @@ final class FormatConversion implements AutoCloseable {
   }
 
   private void move(CounterSet set, List<CounterSet.OldCounter> counters) {
-    changeCounters(
-        (view, transaction) -> {
-          for (CounterSet.OldCounter counter : counters) {
-            String name = set.oldName(counter.subject(), counter.index());
-            long value = view.counter(name);
-            transaction.add(name, -value);
-            set.add(transaction, aliases, counter.subject(), set.only(counter.index(), value));
-          }
-        });
+    changeCounters((view, transaction) -> {
+      for (CounterSet.OldCounter counter : counters) {
+        String name = set.oldName(counter.subject(), counter.index());
+        long value = view.counter(name);
+        transaction.add(name, -value);
+        set.add(transaction, aliases, counter.subject(), set.only(counter.index(), value));
+      }
+    });
   }
 
   private void convertQueues() {
@@ -163,7 +163,7 @@ final class FormatConversion implements AutoCloseable {
           for (String id : ids) {
             ValueReader document = transaction.read(DocumentPinStore.PINS, id);
             if (document != null) {
-              Pin pin = PinDocument.decode(Cid.parse(id), document, aliases);
+              Pin pin = records.decode(Cid.parse(id), document, transaction::read);
               transaction.put(
                   DocumentPinStore.PINS,
                   id,

@@ -32,9 +32,16 @@ final class ImageInstaller {
   private final Database database;
   private final Versions versions;
   private final PeerAliases aliases;
+  private final PinRecords records;
   private final CommandWriter writer;
 
-  ImageInstaller(Database database, Versions versions, PeerAliases aliases, CommandWriter writer) {
+  ImageInstaller(
+      Database database,
+      Versions versions,
+      PeerAliases aliases,
+      CommandWriter writer,
+      PinRecords records) {
+    this.records = records;
     this.database = database;
     this.versions = versions;
     this.aliases = aliases;
@@ -76,7 +83,7 @@ final class ImageInstaller {
   private boolean install(DatabaseTransaction transaction, CounterDeltas counting, PinImage image) {
     String id = image.cid().toString();
     ValueReader document = transaction.read(DocumentPinStore.PINS, id);
-    Pin before = document == null ? null : PinDocument.decode(image.cid(), document, aliases);
+    Pin before = document == null ? null : records.decode(image.cid(), document, transaction::read);
     if (before != null && before.version() >= image.version()) {
       return false;
     }
@@ -127,9 +134,8 @@ final class ImageInstaller {
       List<PastOperation> some =
           operations.subList(from, Math.min(operations.size(), from + TRANSACTION_MAX));
       Access access = database.access();
-      some.forEach(
-          past ->
-              access.writes(DocumentPinStore.OPERATIONS, OperationDocument.key(past.operation())));
+      some.forEach(past ->
+          access.writes(DocumentPinStore.OPERATIONS, OperationDocument.key(past.operation())));
       database.transact(
           access,
           transaction -> {

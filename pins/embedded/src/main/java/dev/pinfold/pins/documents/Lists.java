@@ -48,8 +48,10 @@ final class Lists {
 
   private final Database database;
   private final PeerAliases aliases;
+  private final PinRecords records;
 
-  Lists(Database database, PeerAliases aliases) {
+  Lists(Database database, PeerAliases aliases, PinRecords records) {
+    this.records = records;
     this.database = database;
     this.aliases = aliases;
   }
@@ -83,14 +85,20 @@ final class Lists {
 
     @Override
     public @Nullable Pin next() {
-      return cursor.next()
-          ? PinDocument.decode(Cid.parse(cursor.id()), cursor.read(), aliases)
-          : null;
+      return cursor.next() ? current() : null;
+    }
+
+    private Pin current() {
+      return records.decode(Cid.parse(cursor.id()), cursor.read(), view::read);
     }
 
     @Override
     public @Nullable PinsetEntry nextEntry() {
-      return cursor.next() ? StoredEntry.read(cursor.id(), cursor.read(), aliases) : null;
+      if (!cursor.next()) {
+        return null;
+      }
+      PinsetEntry entry = StoredEntry.read(cursor.id(), cursor.read(), aliases);
+      return entry == null ? PinsetEntry.of(current()) : entry;
     }
 
     @Override
@@ -111,7 +119,7 @@ final class Lists {
         DocumentCursor cursor =
             view.scan(DocumentPinStore.PINS, after == null ? null : after.toString())) {
       while (pins.size() < max && cursor.next()) {
-        pins.add(PinDocument.decode(Cid.parse(cursor.id()), cursor.read(), aliases));
+        pins.add(records.decode(Cid.parse(cursor.id()), cursor.read(), view::read));
       }
     }
     return pins;
@@ -139,7 +147,7 @@ final class Lists {
           while (cursor.next()) {
             ValueReader document =
                 Objects.requireNonNull(view.read(DocumentPinStore.PINS, cursor.id()));
-            Pin pin = PinDocument.decode(Cid.parse(cursor.id()), document, aliases);
+            Pin pin = records.decode(Cid.parse(cursor.id()), document, view::read);
             // A pin has an entry for each of its peers: it is listed for the first that matches.
             if (queue.peer().equals(first(pin, only, statuses))) {
               if (pins.size() == max || bytes >= PinStore.PAGE_BYTES) {
@@ -178,10 +186,9 @@ final class Lists {
           }
         });
     List<Queue> ordered = new ArrayList<>(queues);
-    ordered.sort(
-        (a, b) ->
-            Arrays.compareUnsigned(
-                DocumentPinStore.utf8(a.prefix()), DocumentPinStore.utf8(b.prefix())));
+    ordered.sort((a, b) ->
+        Arrays.compareUnsigned(
+            DocumentPinStore.utf8(a.prefix()), DocumentPinStore.utf8(b.prefix())));
     return ordered;
   }
 
@@ -248,7 +255,7 @@ final class Lists {
           List<@Nullable ValueReader> documents = view.read(DocumentPinStore.PINS, some);
           for (int i = 0; i < some.size(); i++) {
             ValueReader document = Objects.requireNonNull(documents.get(i));
-            work.add(PinDocument.decode(Cid.parse(some.get(i)), document, aliases).abridged());
+            work.add(records.decode(Cid.parse(some.get(i)), document, view::read).abridged());
           }
         }
       }

@@ -84,7 +84,8 @@ final class OperationDocument {
     }
     Pin pin = done.pin();
     if (pin != null) {
-      PinDocument.write(pin, "", aliases, out.name("pin"));
+      PinDocument.write(
+          pin.summarizedFor(request == null ? 0 : request.owner()), "", aliases, out.name("pin"));
     }
   }
 

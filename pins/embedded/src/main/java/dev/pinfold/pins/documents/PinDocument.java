@@ -9,15 +9,19 @@ import dev.pinfold.model.PinIntent;
 import dev.pinfold.model.PinMode;
 import dev.pinfold.model.PinStatus;
 import dev.pinfold.model.Placement;
+import dev.pinfold.model.PlacementNotes;
 import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.model.Priority;
+import dev.pinfold.model.RequestPage;
 import dev.pinfold.model.RequestRef;
+import dev.pinfold.model.Requests;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Function;
 
 /// Encodes a pin as a document in the collection `pins`, with the CID as its id:
 ///
@@ -25,11 +29,13 @@ import java.util.TreeMap;
 /// name, type, mode, min, max, meta, expires ...    the leading request's options, see SpecFields
 /// at, atNanos                                      the leading request's creation time
 /// requests ["<key> kr 2 3"]                        k keyed, n not; r recursive, d direct; min, max
+///          ["<key> kr3 2 3"]                       with the request's own state code
+/// pages ["<name>"]                                 the older requests, see PinRecords
 /// allocations ["<peer>"]                           omitted if empty
 /// placements {"<peer>": {status, epoch, assigned, observed, due, attempts, error}}
 /// pending ["<peer>|<lane>|<due>"]                  the work queue entries of unsettled placements
 ///         ["|<peer>"]                              a peer that unpins while others keep the pin
-/// status, size, updated, version
+/// status, size, rootSize, updated, version
 /// unallocated                                      true if allocations lists the unpinning peers
 /// log                                              the newest events, see EventsDocument
 /// ```
@@ -41,6 +47,8 @@ final class PinDocument {
 
   /// Separates the parts of an entry of the work queue; no peer's name contains it.
   static final char SEPARATOR = '|';
+
+  static final String PAGES = "pages";
 
   private static final long AS_OBSERVED = Long.MIN_VALUE;
 
@@ -57,11 +65,16 @@ final class PinDocument {
     if (!pin.spec().name().isEmpty()) {
       out.name("name").string(pin.spec().name());
     }
-    SpecFields.write(pin.spec(), out);
+    List<RequestRef> inline = pin.requests().inline();
+    SpecFields.write(PlacementNotes.storedSpec(pin, inline), out);
     SpecFields.writeTime("at", pin.created(), out);
-    if (!pin.requests().isEmpty()) {
+    if (!pin.requests().pages().isEmpty()) {
+      SpecFields.writeStrings(
+          PAGES, pin.requests().pages().stream().map(RequestPage::name).toList(), out);
+    }
+    if (!inline.isEmpty()) {
       out.name("requests").beginArray();
-      for (RequestRef ref : pin.requests()) {
+      for (RequestRef ref : inline) {
         out.string(ref(ref));
       }
       out.end();
@@ -87,6 +100,9 @@ final class PinDocument {
     if (pin.size() != 0) {
       out.name("size").integer(pin.size());
     }
+    if (pin.rootSize() != 0) {
+      out.name("rootSize").integer(pin.rootSize());
+    }
     out.name("updated").integer(pin.updated().toEpochMilli());
     out.name("version").integer(pin.version());
     if (!log.isEmpty()) {
@@ -103,6 +119,7 @@ final class PinDocument {
         + ' '
         + (ref.keyed() ? 'k' : 'n')
         + (ref.mode() == PinMode.RECURSIVE ? 'r' : 'd')
+        + (ref.stateCode() == 0 ? "" : Integer.toString(ref.stateCode()))
         + ' '
         + ref.replicationMin()
         + ' '
@@ -123,16 +140,6 @@ final class PinDocument {
     return false;
   }
 
-  /// Reads only the requests of a pin.
-  static List<RequestRef> requestsOf(ValueReader document) {
-    for (ValueReader field = document.children(); field.next(); ) {
-      if (field.name().equals("requests")) {
-        return requests(field);
-      }
-    }
-    return List.of();
-  }
-
   /// Reads the member `requests`.
   static List<RequestRef> requests(ValueReader array) {
     List<RequestRef> requests = new ArrayList<>(2);
@@ -149,14 +156,15 @@ final class PinDocument {
 
   private static RequestRef ref(String text) {
     int flags = text.indexOf(' ') + 1;
-    int min = flags + 3;
+    int min = text.indexOf(' ', flags) + 1;
     int max = text.indexOf(' ', min) + 1;
     return new RequestRef(
-        RequestKey.parse(text.substring(0, flags - 1)),
-        text.charAt(flags) == 'k',
-        text.charAt(flags + 1) == 'r' ? PinMode.RECURSIVE : PinMode.DIRECT,
-        Integer.parseInt(text, min, max - 1, 10),
-        Integer.parseInt(text, max, text.length(), 10));
+            RequestKey.parse(text.substring(0, flags - 1)),
+            text.charAt(flags) == 'k',
+            text.charAt(flags + 1) == 'r' ? PinMode.RECURSIVE : PinMode.DIRECT,
+            Integer.parseInt(text, min, max - 1, 10),
+            Integer.parseInt(text, max, text.length(), 10))
+        .withStateCode(min == flags + 3 ? 0 : Integer.parseInt(text, flags + 2, min - 1, 10));
   }
 
   private static void placements(Pin pin, PeerAliases aliases, ValueWriter out) {
@@ -217,6 +225,9 @@ final class PinDocument {
     }
     if (evidence.damaged()) {
       out.name("damaged").integer(1);
+    }
+    if (evidence.root()) {
+      out.name("root").integer(1);
     }
   }
 
@@ -300,7 +311,24 @@ final class PinDocument {
         : "%012x".formatted(Math.max(0, millis));
   }
 
+  /// Decodes a pin that has no pages of requests.
   static Pin decode(Cid cid, ValueReader document, PeerAliases aliases) {
+    return decode(
+        cid,
+        document,
+        aliases,
+        name -> {
+          throw new IllegalStateException("unexpected page of requests " + name + " in " + cid);
+        });
+  }
+
+  static Pin decode(
+      Cid cid,
+      ValueReader document,
+      PeerAliases aliases,
+      Function<String, RequestPage> pageByName) {
+    List<RequestPage> pages = List.of();
+    long rootSize = 0;
     SpecFields.Reader spec = new SpecFields.Reader();
     String name = "";
     List<RequestRef> requests = List.of();
@@ -315,6 +343,8 @@ final class PinDocument {
       switch (member.name()) {
         case "name" -> name = member.string();
         case "requests" -> requests = requests(member);
+        case PAGES -> pages = SpecFields.readStrings(member).stream().map(pageByName).toList();
+        case "rootSize" -> rootSize = member.integer();
         case "allocations" -> {
           allocations = SpecFields.readStrings(member);
           allocations.replaceAll(aliases::peer);
@@ -332,18 +362,21 @@ final class PinDocument {
     while (placements != null && placements.next()) {
       read.put(aliases.peer(placements.name()), placement(placements, updated, version));
     }
-    return new Pin(
-        cid,
-        spec.spec(name),
-        spec.made(0),
-        RequestRef.leading(requests),
-        requests,
-        unallocated ? List.of() : allocations,
-        read,
-        status,
-        size,
-        Instant.ofEpochMilli(updated),
-        version);
+    Requests all = Requests.of(pages, requests);
+    return PlacementNotes.fromStored(
+        new Pin(
+            cid,
+            spec.spec(name),
+            spec.made(0),
+            RequestRef.leading(all.kinds()),
+            all,
+            unallocated ? List.of() : allocations,
+            read,
+            status,
+            size,
+            rootSize,
+            Instant.ofEpochMilli(updated),
+            version));
   }
 
   private static Placement placement(ValueReader stored, long updated, long version) {
@@ -357,11 +390,13 @@ final class PinDocument {
     Long hashed = null;
     Long synced = null;
     boolean damaged = false;
+    boolean root = false;
     for (ValueReader member = stored.children(); member.next(); ) {
       switch (member.name()) {
         case "hashed" -> hashed = member.integer();
         case "synced" -> synced = member.integer();
         case "damaged" -> damaged = true;
+        case "root" -> root = true;
         case "status" -> status = PlacementStatus.of((int) member.integer());
         case "epoch" -> epoch = member.integer();
         case "assigned" -> assigned = member.integer();
@@ -387,6 +422,7 @@ final class PinDocument {
         new Evidence(
             hashed == null ? null : Instant.ofEpochMilli(observed + hashed),
             synced == null ? null : Instant.ofEpochMilli(observed + synced),
-            damaged));
+            damaged,
+            root));
   }
 }

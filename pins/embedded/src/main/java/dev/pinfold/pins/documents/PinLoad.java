@@ -158,6 +158,6 @@ public final class PinLoad {
         out -> RequestDocument.write(request, out));
     counting.placed(pin, 1);
     counting.usage(null, pin, null);
-    counting.request(request.owner(), pin.status(), 1);
+    counting.request(request.owner(), request.status(), 1);
   }
 }

@@ -44,10 +44,12 @@ final class PlacementIndex implements AutoCloseable {
 
   private final Database database;
   private final PeerAliases aliases;
+  private final PinRecords records;
   private final PeriodicTask build;
   private boolean started;
 
-  PlacementIndex(Database database, PeerAliases aliases) {
+  PlacementIndex(Database database, PeerAliases aliases, PinRecords records) {
+    this.records = records;
     this.aliases = aliases;
     this.database = database;
     this.build = new PeriodicTask("placement-index", this::build, RETRY);
@@ -98,10 +100,10 @@ final class PlacementIndex implements AutoCloseable {
         for (String id = merge.next(); id != null; id = merge.next()) {
           if (buckets.get(PinDigests.bucket(id))) {
             Pin pin =
-                PinDocument.decode(
+                records.decode(
                     Cid.parse(id),
                     Objects.requireNonNull(view.read(DocumentPinStore.PINS, id)),
-                    aliases);
+                    view::read);
             if (pin.placements().containsKey(peer)) {
               pins.add(pin.abridged());
             }

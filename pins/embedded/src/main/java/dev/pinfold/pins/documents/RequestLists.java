@@ -54,8 +54,10 @@ final class RequestLists {
   private static final int COMMON = 10;
 
   private final Database database;
+  private final PinRecords records;
 
-  RequestLists(Database database) {
+  RequestLists(Database database, PinRecords records) {
+    this.records = records;
     this.database = database;
   }
 
@@ -147,7 +149,7 @@ final class RequestLists {
     return new Tally(Math.min(count, max), token == null && count <= max);
   }
 
-  private static List<NewestFirstCursor.Place> places(
+  private List<NewestFirstCursor.Place> places(
       ReadView view, RequestQuery query, NewestFirstCursor.@Nullable Place behind) {
     TreeSet<NewestFirstCursor.Place> places = new TreeSet<>();
     for (Cid cid : query.cids()) {
@@ -155,10 +157,11 @@ final class RequestLists {
       if (document == null) {
         continue;
       }
-      for (RequestRef ref : PinDocument.requestsOf(document)) {
+      for (RequestRef ref :
+          records.decode(cid, document, view::read).requests().ofOwner(query.owner())) {
         NewestFirstCursor.Place place =
             new NewestFirstCursor.Place(ref.id().millis(), RequestKey.of(ref.id()));
-        if (ref.owner() == query.owner() && (behind == null || place.compareTo(behind) > 0)) {
+        if (behind == null || place.compareTo(behind) > 0) {
           places.add(place);
         }
       }

@@ -26,7 +26,8 @@ record StoredEntry(
     PeerAliases aliases)
     implements PinsetEntry {
 
-  static PinsetEntry read(String id, ValueReader document, PeerAliases aliases) {
+  /// Returns null for a pin with pages of requests, which must be decoded.
+  static @Nullable PinsetEntry read(String id, ValueReader document, PeerAliases aliases) {
     SpecFields.Reader spec = new SpecFields.Reader();
     String name = "";
     ValueReader meta = null;
@@ -53,9 +54,19 @@ record StoredEntry(
             released = shared.stream().noneMatch(RequestRef::isActive);
           }
         }
+        case PinDocument.PAGES -> {
+          return null;
+        }
         case "allocations" -> peers = member.children();
         case "unallocated" -> unallocated = true;
-        case EventLog.FIELD, "placements", "pending", "status", "size", "updated", "version" -> {}
+        case EventLog.FIELD,
+            "placements",
+            "pending",
+            "status",
+            "size",
+            "rootSize",
+            "updated",
+            "version" -> {}
         default -> spec.read(member);
       }
     }
@@ -121,15 +132,14 @@ record StoredEntry(
   @Override
   public void allocations(Texts to) {
     while (peers != null && peers.next()) {
-      peers.string(
-          (bytes, start, length) -> {
-            if (length > 0 && bytes[start] == PinDocument.SEPARATOR) {
-              byte[] name = aliases.peer(new String(bytes, start, length, UTF_8)).getBytes(UTF_8);
-              to.text(name, 0, name.length);
-            } else {
-              to.text(bytes, start, length);
-            }
-          });
+      peers.string((bytes, start, length) -> {
+        if (length > 0 && bytes[start] == PinDocument.SEPARATOR) {
+          byte[] name = aliases.peer(new String(bytes, start, length, UTF_8)).getBytes(UTF_8);
+          to.text(name, 0, name.length);
+        } else {
+          to.text(bytes, start, length);
+        }
+      });
     }
   }
 }

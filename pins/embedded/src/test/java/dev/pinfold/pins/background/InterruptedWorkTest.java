@@ -10,7 +10,6 @@ import dev.pinfold.documents.Database;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Multihash;
 import dev.pinfold.model.PinSpec;
-import dev.pinfold.model.PlacementNotes;
 import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.pins.ForwardingPinStore;
 import dev.pinfold.pins.HandClock;
@@ -248,9 +247,6 @@ class InterruptedWorkTest {
 
     assertFalse(failing.get());
     assertEquals(
-        0,
-        first.pins().page(null, PINS).stream()
-            .filter(pin -> PlacementNotes.labels(pin).isEmpty())
-            .count());
+        0, first.pins().page(null, PINS).stream().filter(pin -> !pin.hasClasses()).count());
   }
 }

@@ -60,8 +60,8 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// Tests storage classes through the services, and judges by what the peers were told to store.
-/// A peer's id is its initial region followed by a digit.
+/// Tests storage classes through the services, and judges by what the peers were told to store. A
+/// peer's id is its initial region followed by a digit.
 abstract class ClassesContract extends ContractSection {
 
   private static final long SIZE = 1_000;
@@ -115,22 +115,21 @@ abstract class ClassesContract extends ContractSection {
   }
 
   private void heartbeats() {
-    regions.forEach(
-        (id, region) ->
-            confirm(
-                services.work(),
-                new Peer(
-                    id,
-                    id,
-                    id,
-                    List.of(),
-                    "",
-                    1_000 * SIZE,
-                    0,
-                    Map.of("region", region),
-                    "1",
-                    START,
-                    START)));
+    regions.forEach((id, region) ->
+        confirm(
+            services.work(),
+            new Peer(
+                id,
+                id,
+                id,
+                List.of(),
+                "",
+                1_000 * SIZE,
+                0,
+                Map.of("region", region),
+                "1",
+                START,
+                START)));
   }
 
   /// Runs the server and the peers for two minutes.
@@ -150,34 +149,33 @@ abstract class ClassesContract extends ContractSection {
 
   private void work(Pin pin) {
     pin.placements()
-        .forEach(
-            (peer, placement) -> {
-              if (placement.due() == null || paused.contains(peer)) {
-                return;
-              }
-              boolean fetch = placement.status().intent() == PinIntent.HELD;
-              if (fetch && services.work().outside().isOutside(peer, pin)) {
-                if (!holders(pin.cid()).contains(peer)) {
-                  decline(pin, peer, placement.epoch());
-                  return;
-                }
-              } else if (fetch) {
-                holders(pin.cid()).add(peer);
-                everFetched.add(peer);
-              } else {
-                holders(pin.cid()).remove(peer);
-                assertTrue(
-                    pin.isReleased() || !holders(pin.cid()).isEmpty(), "the last copy was removed");
-              }
-              Command.Observation result =
-                  fetch ? Command.Observation.PINNED : Command.Observation.UNPINNED;
-              services
-                  .work()
-                  .acknowledge(
-                      List.of(
-                          new Command.Acknowledge(
-                              pin.cid(), peer, placement.epoch(), result, "", fetch ? SIZE : 0)));
-            });
+        .forEach((peer, placement) -> {
+          if (placement.due() == null || paused.contains(peer)) {
+            return;
+          }
+          boolean fetch = placement.status().intent() == PinIntent.HELD;
+          if (fetch && services.work().outside().isOutside(peer, pin)) {
+            if (!holders(pin.cid()).contains(peer)) {
+              decline(pin, peer, placement.epoch());
+              return;
+            }
+          } else if (fetch) {
+            holders(pin.cid()).add(peer);
+            everFetched.add(peer);
+          } else {
+            holders(pin.cid()).remove(peer);
+            assertTrue(
+                pin.isReleased() || !holders(pin.cid()).isEmpty(), "the last copy was removed");
+          }
+          Command.Observation result =
+              fetch ? Command.Observation.PINNED : Command.Observation.UNPINNED;
+          services
+              .work()
+              .acknowledge(
+                  List.of(
+                      new Command.Acknowledge(
+                          pin.cid(), peer, placement.epoch(), result, "", fetch ? SIZE : 0)));
+        });
   }
 
   private void decline(Pin pin, String peer, long epoch) {
@@ -220,7 +218,7 @@ abstract class ClassesContract extends ContractSection {
     run();
     assertHolders(A, "us1");
     RequestId id = want(alice, A, PinSpec.DEFAULT).id();
-    Pin view = services.peers().topology().view(pin(A), ref -> ref.id().equals(id));
+    Pin view = Objects.requireNonNull(services.peers().topology().view(pin(A), id));
     assertEquals(Set.of("eu1", "eu2"), view.placements().keySet());
     assertEquals(PinStatus.QUEUED, view.status());
     run();

@@ -216,10 +216,8 @@ public final class Invariants {
       assertEquals(ref.replicationMax(), request.spec().replicationMax(), what);
     }
     assertTrue(request.version() <= pin.version(), what);
-    assertEquals(
-        PlacementNotes.label(request.spec()), PlacementNotes.labels(pin).get(ref.id()), what);
-    assertEquals(
-        PlacementNotes.tier(request.spec()), PlacementNotes.tiers(pin).get(ref.id()), what);
+    assertEquals(PlacementNotes.label(request.spec()), ref.label(), what);
+    assertEquals(PlacementNotes.tier(request.spec()), ref.tier(), what);
     if (ref.id().equals(pin.lead())) {
       assertEquals(
           request.spec(),

@@ -71,13 +71,13 @@ final class Convergence {
         .filter(replica -> world.servers.placement(replica.peer(), replica.root()) == null)
         .forEach(abandoned::add);
     assigned.stream()
-        .filter(
-            replica -> {
-              Pin pin = world.servers.store.pin(replica.root().cid());
-              return pin == null
-                  || (pin.mode() == PinMode.DIRECT
-                      && pin.requests().stream().noneMatch(ref -> ref.id().isBlockSize()));
-            })
+        .filter(replica -> {
+          Pin pin = world.servers.store.pin(replica.root().cid());
+          return pin == null
+              || (pin.mode() == PinMode.DIRECT
+                  && pin.rootSize() == 0
+                  && pin.requests().stream().noneMatch(ref -> ref.id().isBlockSize()));
+        })
         .forEach(forgottenDags::add);
   }
 
@@ -117,6 +117,7 @@ final class Convergence {
       checkBill(target);
       world.contentBackups.checkFinished(target);
     }
+    world.statuses.checkFinished();
     world.takedowns.checkFinished();
     world.accounts.checkLedger();
     world.servers.running.forEach(this::checkHealth);
@@ -179,11 +180,10 @@ final class Convergence {
     return world.hosts.values().stream()
         .filter(
             host -> host.daemon.disk.isPinned(root) || host.daemon.disk.guards.containsValue(root))
-        .filter(
-            host ->
-                world.servers.placement(host.name, root) != null
-                    || !(abandoned.contains(new Replica(host.name, root.whole()))
-                        || abandoned.contains(new Replica(host.secondPeer(), root.whole()))));
+        .filter(host ->
+            world.servers.placement(host.name, root) != null
+                || !(abandoned.contains(new Replica(host.name, root.whole()))
+                    || abandoned.contains(new Replica(host.secondPeer(), root.whole()))));
   }
 
   List<Host> copies(Block root) {
@@ -313,10 +313,9 @@ final class Convergence {
   /// classes.
   boolean canBeKeptBy(List<Host> hosts, Block root) {
     return Layout.of(world, root, keeping(root)).needs().stream()
-        .allMatch(
-            need ->
-                need.among(hosts).size() >= need.min()
-                    && need.among(hosts).stream().allMatch(host -> canFetch(host, target(root))));
+        .allMatch(need ->
+            need.among(hosts).size() >= need.min()
+                && need.among(hosts).stream().allMatch(host -> canFetch(host, target(root))));
   }
 
   void checkPlaced(Block root) {
@@ -358,16 +357,13 @@ final class Convergence {
     return host.daemon.hashOnRead
         || root.dag().stream()
             .filter(block -> host.daemon.disk.file(block) != null)
-            .allMatch(
-                block ->
-                    world.hosts.values().stream()
-                        .anyMatch(
-                            other ->
-                                other.daemon.disk.isIntact(block)
-                                    && (other.equals(host)
-                                        || (!other.isReadOnly()
-                                            && other.daemon.disk.freeBytes()
-                                                >= block.data().length))));
+            .allMatch(block ->
+                world.hosts.values().stream()
+                    .anyMatch(other ->
+                        other.daemon.disk.isIntact(block)
+                            && (other.equals(host)
+                                || (!other.isReadOnly()
+                                    && other.daemon.disk.freeBytes() >= block.data().length))));
   }
 
   /// An agent reports only intact leftovers, so the server cannot repeat a lost unpin of a damaged
@@ -392,12 +388,11 @@ final class Convergence {
         root.dagBytes() == root.whole().dagBytes()
             || !layout.hasMaximum()
             || pinning(root.whole())
-                .allMatch(
-                    host ->
-                        world.lies.claims(host, root)
-                            || isLeftoverExcess(host, root)
-                            || forgottenDags.contains(new Replica(host.name, root.whole()))
-                            || abandoned.contains(new Replica(host.name, root.whole()))),
+                .allMatch(host ->
+                    world.lies.claims(host, root)
+                        || isLeftoverExcess(host, root)
+                        || forgottenDags.contains(new Replica(host.name, root.whole()))
+                        || abandoned.contains(new Replica(host.name, root.whole()))),
         "unwanted",
         root,
         "is pinned recursively");

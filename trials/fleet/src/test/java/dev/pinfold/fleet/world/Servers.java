@@ -55,8 +55,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The real services, housekeeping and admin API. Several servers share the store
-/// and nothing else, as they do on CQL.
+/// The real services, housekeeping and admin API. Several servers share the store and nothing else,
+/// as they do on CQL.
 final class Servers {
   static final Duration HEARTBEAT = Duration.ofSeconds(10);
   private static final long CLOCK_ERROR_MIN = 10 * Scheduler.SECOND;
@@ -252,11 +252,10 @@ final class Servers {
   }
 
   void closeDays() {
-    call(
-        _ -> {
-          running.getFirst().ledger.closeDays(() -> false);
-          return true;
-        });
+    call(_ -> {
+      running.getFirst().ledger.closeDays(() -> false);
+      return true;
+    });
   }
 
   /// Lets other threads run, or the server die, before and after each commit.
@@ -311,18 +310,18 @@ final class Servers {
         world.site.committed(submission.command(), outcomes.getLast());
         world.movement.committed(old, store.pin(cid));
         world.safety.checkStatus(old, store.pin(cid));
+        world.statuses.committed(submission.command(), old, store.pin(cid));
         world.storeChanged();
         if (!describe(cid).equals(before)) {
           scheduler.markActive();
 
-          scheduler.trace(
-              () ->
-                  "store "
-                      + submission.command().getClass().getSimpleName()
-                      + " "
-                      + cid
-                      + ": "
-                      + describe(cid));
+          scheduler.trace(() ->
+              "store "
+                  + submission.command().getClass().getSimpleName()
+                  + " "
+                  + cid
+                  + ": "
+                  + describe(cid));
         }
       }
       scheduler.delay();
@@ -352,15 +351,14 @@ final class Servers {
   /// Calls the services of the first server. Returns null if they reject the call.
   <T> @Nullable T call(Function<Services, T> action) {
     Server server = running.getFirst();
-    return server.process.call(
-        () -> {
-          try {
-            return action.apply(server.services);
-          } catch (ProblemException e) {
-            scheduler.trace(() -> "rejected: " + e.getMessage());
-            return null;
-          }
-        });
+    return server.process.call(() -> {
+      try {
+        return action.apply(server.services);
+      } catch (ProblemException e) {
+        scheduler.trace(() -> "rejected: " + e.getMessage());
+        return null;
+      }
+    });
   }
 
   /// Sends a request to the admin API. Its peer or pin need not exist.

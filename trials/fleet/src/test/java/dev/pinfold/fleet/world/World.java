@@ -50,6 +50,7 @@ public final class World {
   final Lies lies = new Lies(this);
   final Safety safety = new Safety(this);
   final Convergence convergence = new Convergence(this);
+  final RequestStatuses statuses = new RequestStatuses(this);
   final Accounts accounts = new Accounts(this);
   final QuotaStops quotaStops = new QuotaStops(this);
   final Collector collector = new Collector(this);
@@ -108,20 +109,19 @@ public final class World {
   /// Runs a scenario, and returns its first failure.
   public static @Nullable Throwable run(
       Scenario scenario, Scheduler scheduler, @Nullable Consumer<DaemonCall> calls) {
-    return scheduler.run(
-        () -> {
-          World world = new World(scheduler, Settings.of(scenario), scenario.seed(), calls);
-          try {
-            scenario.steps().forEach(world::perform);
-            world.endFaults();
-            world.awaitConvergence();
-            world.takedowns.deleteBlocks();
-            world.accounts.checkLaterDays();
-            world.readers.check();
-          } finally {
-            world.servers.close();
-          }
-        });
+    return scheduler.run(() -> {
+      World world = new World(scheduler, Settings.of(scenario), scenario.seed(), calls);
+      try {
+        scenario.steps().forEach(world::perform);
+        world.endFaults();
+        world.awaitConvergence();
+        world.takedowns.deleteBlocks();
+        world.accounts.checkLaterDays();
+        world.readers.check();
+      } finally {
+        world.servers.close();
+      }
+    });
   }
 
   void perform(String step) {
@@ -175,9 +175,8 @@ public final class World {
       Block root = Contents.of(pin.cid());
       boolean givenUp =
           pin.placements().values().stream()
-                  .anyMatch(
-                      placement ->
-                          placement.status() != PlacementStatus.PINNED && placement.due() == null)
+                  .anyMatch(placement ->
+                      placement.status() != PlacementStatus.PINNED && placement.due() == null)
               || (pin.requests().stream().anyMatch(RequestRef::isRejected) && readmitted.add(root));
       if (givenUp
           && !takedowns.denies(root.cid())
@@ -198,11 +197,10 @@ public final class World {
             || (pin.status() == PinStatus.FAILED
                 && hosts.values().stream().anyMatch(host -> host.space.couldStore(root))))
         && allHosts()
-            .anyMatch(
-                host ->
-                    host.space.wasSmall()
-                        && QuotaStops.isGivenUp(pin.placements().get(host.name))
-                        && !quotaStops.hasStopped(host.name, root));
+            .anyMatch(host ->
+                host.space.wasSmall()
+                    && QuotaStops.isGivenUp(pin.placements().get(host.name))
+                    && !quotaStops.hasStopped(host.name, root));
   }
 
   private boolean hasSmallDisk() {
@@ -213,14 +211,12 @@ public final class World {
     Repository disk = host.daemon.disk;
     return disk.pins.stream()
         .filter(root -> !disk.hasCopy(root))
-        .anyMatch(
-            root ->
-                lies.claims(host, root)
-                    || (host.hadSecondAgent && root.dag().stream().anyMatch(disk::isFlipped))
-                    || root.dag().stream()
-                        .map(disk::file)
-                        .anyMatch(
-                            file -> file != null && file.undetected() && !host.pool.exists()));
+        .anyMatch(root ->
+            lies.claims(host, root)
+                || (host.hadSecondAgent && root.dag().stream().anyMatch(disk::isFlipped))
+                || root.dag().stream()
+                    .map(disk::file)
+                    .anyMatch(file -> file != null && file.undetected() && !host.pool.exists()));
   }
 
   /// The fleet must first come to rest on its small disks and with its modes, and then converge
@@ -267,11 +263,10 @@ public final class World {
   }
 
   private void visitAll() {
-    servers.call(
-        services -> {
-          services.reconciler().triggers().visitAll();
-          return true;
-        });
+    servers.call(services -> {
+      services.reconciler().triggers().visitAll();
+      return true;
+    });
   }
 
   /// Returns when the invariants have held at a number of checks in a row.

@@ -41,26 +41,25 @@ public record OwnerHealthResource(Services services) {
     boolean counted = services.health().isEnabled();
     boolean exact = counted && scan(owner, found);
     exchange.json(
-        Json.document(
-            json -> {
-              json.beginObject().bool("counted", counted).bool("exact", exact);
-              for (PinHealth health : REPORTED) {
-                json.number(
-                    health.word(),
-                    found.values().stream().filter(one -> one.health() == health).count());
-              }
-              json.beginArray("pins");
-              for (Cid cid : found.keySet().stream().limit(LISTED_MAX).toList()) {
-                Finding finding = Objects.requireNonNull(found.get(cid));
-                PinRequest request = services.store().request(finding.request().id());
-                json.beginObject()
-                    .text("cid", cid.toString())
-                    .text("name", request == null ? "" : request.spec().name())
-                    .text("health", finding.health().word())
-                    .endObject();
-              }
-              json.endArray().endObject();
-            }));
+        Json.document(json -> {
+          json.beginObject().bool("counted", counted).bool("exact", exact);
+          for (PinHealth health : REPORTED) {
+            json.number(
+                health.word(),
+                found.values().stream().filter(one -> one.health() == health).count());
+          }
+          json.beginArray("pins");
+          for (Cid cid : found.keySet().stream().limit(LISTED_MAX).toList()) {
+            Finding finding = Objects.requireNonNull(found.get(cid));
+            PinRequest request = services.store().request(finding.request().id());
+            json.beginObject()
+                .text("cid", cid.toString())
+                .text("name", request == null ? "" : request.spec().name())
+                .text("health", finding.health().word())
+                .endObject();
+          }
+          json.endArray().endObject();
+        }));
   }
 
   /// Collects an owner's unhealthy pins, and returns whether it has found them all.
@@ -82,7 +81,7 @@ public record OwnerHealthResource(Services services) {
     }
     for (RequestRef request : pin.requests()) {
       if (request.owner() == owner && request.isActive() && !request.id().isRetention()) {
-        Pin visible = services.peers().topology().view(pin, ref -> ref.owner() == owner);
+        Pin visible = services.peers().topology().view(pin, pin.requests().ofOwner(owner));
         PinHealth health = services.health().of(visible);
         if (REPORTED.contains(health)) {
           found.put(pin.cid(), new Finding(request, health));

@@ -15,7 +15,6 @@ import dev.pinfold.pins.RequestQuery.NameMatch;
 import dev.pinfold.pins.service.RequestSearch;
 import dev.pinfold.pins.service.Services;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 
 /// Searches pin requests by the words in their names, across the owners that the caller may access.
@@ -49,7 +48,7 @@ record SearchResource(Services services, Feeds feeds) {
     PinJson pins = new PinJson(services.store(), services.peers(), services.owners());
     exchange.json(json -> {
       json.beginObject().beginArray("pins");
-      pins.requests(page.requests(), Map.of(), json);
+      pins.requests(page.requests(), PinJson.Details.NONE, json);
       json.endArray().text("next", page.next() == null ? null : page.next().toString()).endObject();
     });
   }

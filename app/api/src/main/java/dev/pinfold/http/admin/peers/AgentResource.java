@@ -30,6 +30,7 @@ import dev.pinfold.pins.Outcome;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.clock.ConfirmedClock;
 import dev.pinfold.pins.hosts.PeerGateways;
+import dev.pinfold.pins.rules.DirectRules;
 import dev.pinfold.pins.service.Assignment;
 import dev.pinfold.pins.service.ByteQuotas;
 import dev.pinfold.pins.service.GarbageCollections;
@@ -148,35 +149,34 @@ public final class AgentResource {
         body.has("estimates") ? work.estimates().heartbeat(peer, estimates(body)) : List.of();
     peers.mesh().report(peer, swarm.connected(), swarm.isolated());
     exchange.json(
-        Json.document(
-            json -> {
-              json.beginObject().number("interval_ms", interval.toMillis());
-              json.number("protocol", PROTOCOL);
-              neighbors(peers.mesh().neighbors(heartbeat.peer()), swarm.version(), json);
-              json.beginObject("confirmation")
-                  .number("id", work.confirmationId(peer))
-                  .number("time", clock.millis())
-                  .endObject();
-              if (checks != null) {
-                checks(checks, json);
-              }
-              if (!questions.isEmpty()) {
-                questions(questions, json);
-              }
-              if (export != null) {
-                AgentBackupResource.write(export, json);
-              }
-              if (collection != null) {
-                json.text("gc", collection);
-              }
-              printOtherPins(peer, json);
-              printIgnoredTags(heartbeat.peer(), json);
-              RestoreMark.Restore restore = work.restoreMark().last();
-              if (restore != null) {
-                json.text("restore", restore.id());
-              }
-              json.endObject();
-            }));
+        Json.document(json -> {
+          json.beginObject().number("interval_ms", interval.toMillis());
+          json.number("protocol", PROTOCOL);
+          neighbors(peers.mesh().neighbors(heartbeat.peer()), swarm.version(), json);
+          json.beginObject("confirmation")
+              .number("id", work.confirmationId(peer))
+              .number("time", clock.millis())
+              .endObject();
+          if (checks != null) {
+            checks(checks, json);
+          }
+          if (!questions.isEmpty()) {
+            questions(questions, json);
+          }
+          if (export != null) {
+            AgentBackupResource.write(export, json);
+          }
+          if (collection != null) {
+            json.text("gc", collection);
+          }
+          printOtherPins(peer, json);
+          printIgnoredTags(heartbeat.peer(), json);
+          RestoreMark.Restore restore = work.restoreMark().last();
+          if (restore != null) {
+            json.text("restore", restore.id());
+          }
+          json.endObject();
+        }));
   }
 
   private void printIgnoredTags(Peer reported, JsonWriter json) {
@@ -369,6 +369,9 @@ public final class AgentResource {
       if (work.needsNarrowing(peer, pin)) {
         json.bool("narrow", true);
       }
+      if (DirectRules.needsRoot(pin)) {
+        json.bool("root_first", true);
+      }
       if (work.outside().isOutside(peer, pin)) {
         json.bool("offline", true);
       }
@@ -440,7 +443,8 @@ public final class AgentResource {
         line.optional("hashed") == null ? Findings.Hashed.UNSTATED : hashed,
         members.bool("synced", false),
         members.bool("damaged", false),
-        members.bool("direct", false));
+        members.bool("direct", false),
+        members.number("root_bytes", 0, 0, Long.MAX_VALUE));
   }
 
   private static Cid cid(Members members) {
@@ -475,9 +479,8 @@ public final class AgentResource {
     long queued = store.placementCounts(peer).getOrDefault(PlacementStatus.QUEUED, 0L);
     List<String> digests = store.digests(peer).stream().map(HexFormat.of()::toHexDigits).toList();
     exchange.json(
-        Json.document(
-            json ->
-                json.beginObject().number("queued", queued).texts("digests", digests).endObject()));
+        Json.document(json ->
+            json.beginObject().number("queued", queued).texts("digests", digests).endObject()));
   }
 
   public void placements(Exchange exchange) {

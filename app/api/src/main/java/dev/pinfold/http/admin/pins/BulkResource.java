@@ -21,7 +21,6 @@ import dev.pinfold.http.json.JsonWriter;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinRequest;
-import dev.pinfold.model.PinStatus;
 import dev.pinfold.model.RequestRef;
 import dev.pinfold.pins.Operation;
 import dev.pinfold.pins.Outcome;
@@ -39,9 +38,8 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Serves the bulk routes, which read one pin per line and respond with one line each, in order.
-/// A rejected line does not affect the others. Clients that send many lines must read while
-/// sending.
+/// Serves the bulk routes, which read one pin per line and respond with one line each, in order. A
+/// rejected line does not affect the others. Clients that send many lines must read while sending.
 /// Credentials and the owner are checked for each batch, because they may change during a long
 /// stream.
 public final class BulkResource {
@@ -186,12 +184,11 @@ public final class BulkResource {
           refusal == null ? answers.get(next++) : json -> error(refusal, json);
       long number = batch.get(i).number();
       lines.add(
-          Json.document(
-              json -> {
-                json.beginObject().number("line", number);
-                members.accept(json);
-                json.endObject();
-              }));
+          Json.document(json -> {
+            json.beginObject().number("line", number);
+            members.accept(json);
+            json.endObject();
+          }));
     }
     return lines;
   }
@@ -223,21 +220,19 @@ public final class BulkResource {
   }
 
   private void status(Owner owner, Cid cid, @Nullable Pin pin, JsonWriter json) {
-    boolean wanted =
-        pin != null && pin.requests().stream().anyMatch(ref -> ref.owner() == owner.number());
+    List<RequestRef> own = pin == null ? List.of() : pin.requests().ofOwner(owner.number());
     json.text("cid", cid.toString());
-    if (pin == null || !wanted) {
+    if (pin == null || own.isEmpty()) {
       json.text("status", ErrorCodes.NOT_PINNED);
       return;
     }
     RequestRef keyed = OwnedPinsResource.keyed(pin, owner);
     Outages outages = peers.outages();
-    boolean rejected =
-        pin.requests().stream().noneMatch(ref -> ref.owner() == owner.number() && ref.isActive());
-    json.text("status", (rejected ? PinStatus.FAILED : outages.status(pin)).word())
-        .number("size_bytes", pin.size())
+    Pin visible = peers.topology().view(pin, own).restrictedTo(own, pin.spec(), pin.created());
+    json.text("status", outages.status(visible).word())
+        .number("size_bytes", visible.size())
         .text("id", keyed == null ? null : keyed.id().toString());
-    PinJson.statuses(pin, outages, json);
+    PinJson.statuses(visible, outages, json);
   }
 
   private static void error(Failure failure, JsonWriter json) {

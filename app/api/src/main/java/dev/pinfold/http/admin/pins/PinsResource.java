@@ -2,7 +2,6 @@ package dev.pinfold.http.admin.pins;
 
 import dev.pinfold.http.Exchange;
 import dev.pinfold.http.admin.support.Parameters;
-import dev.pinfold.http.admin.support.PinDetails;
 import dev.pinfold.http.admin.support.PinJson;
 import dev.pinfold.http.admin.support.RequestFilter;
 import dev.pinfold.http.admin.support.Scope;
@@ -85,9 +84,8 @@ public final class PinsResource {
     exchange.hold(PinStreams.HELD_BYTES);
     int limit = (int) parameters.number("limit", PAGE, 1, PAGE_MAX);
     RequestPage page = page(Scope.of(exchange, owners), parameters, limit);
-    Map<Cid, PinDetails> details =
-        PinDetails.read(
-            store, page.requests(), parameters.flag("errors"), parameters.flag("sizes"));
+    PinJson.Details details =
+        new PinJson.Details(parameters.flag("errors"), parameters.flag("sizes"));
     exchange.json(json -> {
       json.beginObject().beginArray("pins");
       (parameters.flag("errors") ? pins.withStates() : pins)
@@ -185,6 +183,7 @@ public final class PinsResource {
                 judged,
                 // Read one by one while they are written.
                 pin.requests().stream()
+                    .filter(ref -> !ref.id().isBlockSize())
                     .limit(REQUESTS_TOLD)
                     .map(ref -> store.request(ref.id()))
                     .filter(Objects::nonNull),

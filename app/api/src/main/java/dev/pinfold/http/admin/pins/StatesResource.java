@@ -2,12 +2,10 @@ package dev.pinfold.http.admin.pins;
 
 import dev.pinfold.http.Exchange;
 import dev.pinfold.http.admin.support.Parameters;
-import dev.pinfold.http.admin.support.PinDetails;
 import dev.pinfold.http.admin.support.PinJson;
 import dev.pinfold.http.admin.support.RequestFilter;
 import dev.pinfold.http.admin.support.Scope;
 import dev.pinfold.http.exchange.PinStreams;
-import dev.pinfold.model.Cid;
 import dev.pinfold.model.PinStatus;
 import dev.pinfold.pins.PinStore.Tally;
 import dev.pinfold.pins.RequestQuery;
@@ -55,7 +53,7 @@ public record StatesResource(Services services) {
     RequestSearch.Page page =
         search.page(
             scan, RequestQuery.of(owner), limit, RequestFilter.behind(parameters.text("cursor")));
-    Map<Cid, PinDetails> details = PinDetails.read(services.store(), page.requests(), true, true);
+
     exchange.json(json -> {
       json.beginObject()
           .number("queued", scan.count(PinStatus.QUEUED))
@@ -64,7 +62,7 @@ public record StatesResource(Services services) {
           .beginArray("pins");
       new PinJson(services.store(), services.peers(), services.owners())
           .withStates()
-          .requests(page.requests(), details, json);
+          .requests(page.requests(), PinJson.Details.ALL, json);
       json.endArray().text("next", Objects.toString(page.next(), null)).endObject();
     });
   }

@@ -4,6 +4,7 @@ import dev.pinfold.http.exchange.PinStreams;
 import dev.pinfold.http.fields.ExtensionFields;
 import dev.pinfold.http.json.Json;
 import dev.pinfold.http.json.JsonWriter;
+import dev.pinfold.model.Charges;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinRequest;
@@ -21,6 +22,7 @@ import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.PinStore.Tally;
 import dev.pinfold.pins.Topology;
 import dev.pinfold.pins.health.PinHealth;
+import dev.pinfold.pins.rules.OverQuota;
 import dev.pinfold.pins.service.Outages;
 import dev.pinfold.pins.service.Owners;
 import dev.pinfold.pins.service.Peers;
@@ -31,7 +33,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -63,87 +64,76 @@ public final class PinJson {
 
   /// Writes a request with all fields.
   public void request(PinRequest request, JsonWriter json) {
-    requests(List.of(request), Map.of(), json);
+    requests(List.of(request), Details.NONE, json);
   }
 
-  /// Writes requests. During an outage, reads their pins to find those that no live daemon holds.
+  /// The optional fields of a list of requests.
   ///
-  /// @param details the additional fields to show, by CID
-  public void requests(List<PinRequest> requests, Map<Cid, PinDetails> details, JsonWriter json) {
+  /// @param errors whether to show why an unfinished request has failed, and whether it is retried
+  /// @param sizes whether to show the bytes that a request keeps
+  public record Details(boolean errors, boolean sizes) {
+    public static final Details NONE = new Details(false, false);
+    public static final Details ALL = new Details(true, true);
+  }
+
+  /// Writes requests. It reads their pins only for the details, for a storage class, or during an
+  /// outage.
+  public void requests(List<PinRequest> requests, Details details, JsonWriter json) {
     Outages outages = peers.outages();
     for (int from = 0; from < requests.size(); from += PinStreams.PINS) {
       List<PinRequest> some =
           requests.subList(from, Math.min(requests.size(), from + PinStreams.PINS));
-      Map<Cid, Pin> unavailable = outages.isEmpty() ? Map.of() : unavailable(some, outages);
-      Map<Cid, Pin> classed = classedPins(some);
-      for (PinRequest request : some) {
-        Pin pin = unavailable.get(request.cid());
-        PinDetails more = details.getOrDefault(request.cid(), PinDetails.NONE);
-        if (more.rejected().contains(request.id())) {
-          request(request, more.asRejected(), null, false, json);
-        } else if (pin == null || request.status() == PinStatus.FAILED) {
-          request(request, more, classed.get(request.cid()), false, json);
-        } else {
-          request(
-              request.with(outages.status(pin)),
-              more.withError(outages.reasons(pin).findFirst().orElse("")),
-              null,
-              true,
-              json);
-        }
-      }
+      List<Cid> cids =
+          some.stream()
+              .filter(request ->
+                  details.sizes()
+                      || (request.status() == PinStatus.PINNED
+                          ? !outages.isEmpty()
+                          : details.errors())
+                      || PlacementNotes.label(request.spec()) != null)
+              .map(PinRequest::cid)
+              .distinct()
+              .toList();
+      Map<Cid, Pin> pins =
+          cids.isEmpty()
+              ? Map.of()
+              : PinBatches.abridged(store, cids).stream()
+                  .filter(Objects::nonNull)
+                  .collect(Collectors.toMap(Pin::cid, pin -> pin));
+      some.forEach(request -> request(request, pins.get(request.cid()), details, outages, json));
     }
-  }
-
-  private Map<Cid, Pin> unavailable(List<PinRequest> requests, Outages outages) {
-    List<Cid> cids =
-        requests.stream()
-            .filter(request -> request.status() == PinStatus.PINNED)
-            .map(PinRequest::cid)
-            .distinct()
-            .toList();
-    return PinBatches.abridged(store, cids).stream()
-        .filter(Objects::nonNull)
-        .filter(outages::isUnavailable)
-        .collect(Collectors.toMap(Pin::cid, pin -> pin));
-  }
-
-  /// Reads the pins of the requests that have a storage class.
-  private Map<Cid, Pin> classedPins(List<PinRequest> requests) {
-    List<Cid> cids =
-        requests.stream()
-            .filter(request -> PlacementNotes.label(request.spec()) != null)
-            .map(PinRequest::cid)
-            .distinct()
-            .toList();
-    return cids.isEmpty()
-        ? Map.of()
-        : PinBatches.abridged(store, cids).stream()
-            .filter(Objects::nonNull)
-            .collect(Collectors.toMap(Pin::cid, pin -> pin));
   }
 
   /// Returns a pin without the replicas of storage classes that the caller does not use on it.
   public @Nullable Pin withinClasses(@Nullable Pin pin, Scope scope) {
     return pin == null || scope.only() == null
         ? pin
-        : peers.topology().view(pin, ref -> scope.has(ref.owner()));
+        : peers.topology().view(pin, scope.requests(pin));
   }
 
-  /// @param pin the pin from which to explain the state of the request's class, or null
+  /// @param shared the request's pin; null if it was not read
   private void request(
-      PinRequest request,
-      PinDetails details,
-      @Nullable Pin pin,
-      boolean unavailable,
-      JsonWriter json) {
+      PinRequest request, @Nullable Pin shared, Details details, Outages outages, JsonWriter json) {
+    Pin pin = peers.topology().view(shared, request.id());
     PinStatus status = request.status();
-    String waiting = "";
-    if (pin != null && status != PinStatus.FAILED) {
-      waiting = peers.topology().waitReason(pin, request.spec());
-      Pin own = peers.topology().view(pin, ref -> ref.id().equals(request.id()));
-      status = own.status() == pin.status() ? status : own.status();
+    RequestState state = RequestState.of(status);
+    String error = "";
+    if (pin != null && status == PinStatus.PINNED && outages.isUnavailable(pin)) {
+      status = outages.status(pin);
+      state = RequestState.UNAVAILABLE;
+      error = outages.reasons(pin).findFirst().orElse("");
+    } else if (pin != null && status != PinStatus.PINNED && details.errors()) {
+      state =
+          status != PinStatus.FAILED && RequestState.isRetrying(pin)
+              ? RequestState.RETRYING
+              : state;
+      error = pin.isReleased() ? OverQuota.REJECTED : failure(pin);
     }
+    String waiting =
+        pin == null || status == PinStatus.FAILED
+            ? ""
+            : peers.topology().waitReason(pin, request.spec());
+
     json.beginObject()
         .text("id", request.id().toString())
         .text("owner", owners.nameOf(request.owner()))
@@ -153,23 +143,30 @@ public final class PinJson {
         .number("version", request.version())
         .bool("keyed", request.keyed());
     if (states) {
-      RequestState state = details.retrying() ? RequestState.RETRYING : RequestState.of(status);
-      json.text("state", (unavailable ? RequestState.UNAVAILABLE : state).word());
+      json.text("state", state.word());
     }
     spec(request.spec(), json);
-    if (!details.error().isEmpty()) {
-      json.text("error", details.error());
+    if (!error.isEmpty()) {
+      json.text("error", error);
     }
     if (!waiting.isEmpty()) {
       json.text("waiting", waiting);
     }
-    if (details.retrying()) {
+    if (state == RequestState.RETRYING) {
       json.bool("retrying", true);
     }
-    if (details.size() > 0) {
-      json.number("size_bytes", details.size());
+    if (details.sizes() && pin != null && !pin.isReleased() && pin.size() > 0) {
+      json.number("size_bytes", pin.size());
     }
     json.endObject();
+  }
+
+  private static String failure(Pin pin) {
+    return pin.placements().values().stream()
+        .filter(placement -> placement.status() == PlacementStatus.FAILED)
+        .map(Placement::error)
+        .findFirst()
+        .orElse("");
   }
 
   private static void spec(PinSpec spec, JsonWriter json) {
@@ -200,7 +197,7 @@ public final class PinJson {
     Outages outages = peers.outages();
     PinStatus status = outages.status(pin);
     RequestState state = RequestState.of(pin, outages);
-    PinDetails details = new PinDetails("", state == RequestState.RETRYING, 0, Set.of());
+
     json.beginObject()
         .text("cid", pin.cid().toString())
         .text("status", status.word())
@@ -217,14 +214,10 @@ public final class PinJson {
         .texts("allocations", pin.allocations());
     replicasByTier(pin, json);
     placements(pin, outages, scrubs, json);
-    json.number("request_count", pin.requests().size()).beginArray("requests");
-    requests.forEach(request -> {
-      if (pin.hasRejected(request.id())) {
-        request(request.with(PinStatus.FAILED), PinDetails.NONE.asRejected(), null, false, json);
-      } else {
-        request(request.with(status), details, pin, state == RequestState.UNAVAILABLE, json);
-      }
-    });
+    json.number("request_count", pin.requests().size() - (Charges.blockSize(pin) == null ? 0 : 1))
+        .beginArray("requests");
+    requests.forEach(request -> request(request, pin, new Details(true, false), outages, json));
+
     json.endArray().endObject();
   }
 

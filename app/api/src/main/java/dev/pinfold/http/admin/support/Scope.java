@@ -8,7 +8,6 @@ import dev.pinfold.http.error.FailureException;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinSpec;
-import dev.pinfold.model.PinStatus;
 import dev.pinfold.model.RequestRef;
 import dev.pinfold.pins.EventDetails;
 import dev.pinfold.pins.PinEvent;
@@ -17,7 +16,6 @@ import dev.pinfold.pins.service.Owners;
 import dev.pinfold.pins.service.RequestSearch;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// The data that a caller may access: all owners' for an operator, and only its own for an owner.
@@ -75,13 +73,8 @@ public record Scope(Owners owners, @Nullable Owner only) {
     if (pin == null || hers.isEmpty()) {
       throw notPinned(cid);
     }
-    Pin own =
-        pin.withRequests(
-            hers, PinSpec.DEFAULT, Instant.ofEpochMilli(hers.getFirst().id().millis()));
-    return own.isReleased()
-        ? own.with(Map.of(), PinStatus.FAILED, pin.updated(), pin.version())
-            .withAllocations(List.of())
-        : own;
+    return pin.restrictedTo(
+        hers, PinSpec.DEFAULT, Instant.ofEpochMilli(hers.getFirst().id().millis()));
   }
 
   /// Returns the caller's events of a pin, and the peers' events since its oldest current request.
@@ -109,10 +102,12 @@ public record Scope(Owners owners, @Nullable Owner only) {
         .orElse(created);
   }
 
-  private List<RequestRef> requests(@Nullable Pin pin) {
-    return pin == null
-        ? List.of()
-        : pin.requests().stream().filter(ref -> has(ref.owner())).toList();
+  /// Returns the caller's requests on a pin.
+  public List<RequestRef> requests(@Nullable Pin pin) {
+    if (pin == null) {
+      return List.of();
+    }
+    return only == null ? pin.requests() : pin.requests().ofOwner(only.number());
   }
 
   public static RuntimeException notPinned(Cid cid) {

@@ -8,6 +8,7 @@ import dev.pinfold.model.PinRequest;
 import dev.pinfold.model.PinSpec;
 import dev.pinfold.model.PinType;
 import dev.pinfold.model.Placement;
+import dev.pinfold.model.PlacementNotes;
 import dev.pinfold.model.Priority;
 import dev.pinfold.model.RequestId;
 import dev.pinfold.model.RequestRef;
@@ -30,6 +31,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -39,8 +41,8 @@ import org.jspecify.annotations.Nullable;
 /// The numeric codes of stored values are never reused.
 public final class Columns {
 
-  /// All columns but the key, in the order of the checksum. Append new columns at the end,
-  /// because stored checksums depend on the positions.
+  /// All columns but the key, in the order of the checksum. Append new columns at the end, because
+  /// stored checksums depend on the positions.
   static final List<String> NAMES =
       List.of(
           "version",
@@ -78,6 +80,9 @@ public final class Columns {
           "op_at",
           "checksum");
 
+  /// The start of the last entry of `user_allocations` in a pin with a root size.
+  private static final String ROOT_SIZE = PlacementNotes.STORE_PREFIX + "root-size ";
+
   private Columns() {}
 
   /// Columns of a pin. Requests and placements stay objects of the model.
@@ -86,7 +91,7 @@ public final class Columns {
   public static Map<String, Object> of(Pin pin, long number, long leadVersion) {
     Map<String, Object> columns = new LinkedHashMap<>();
     versions(pin.version(), number, columns);
-    spec(pin.spec(), columns);
+    spec(storedSpec(pin), columns);
     time("created", "created_nanos", pin.created(), columns);
     RequestId lead = pin.lead();
     if (lead != null) {
@@ -96,7 +101,7 @@ public final class Columns {
       columns.put("lead_version", leadVersion);
     }
     if (!pin.requests().isEmpty()) {
-      columns.put("requests", pin.requests());
+      columns.put("requests", List.copyOf(pin.requests()));
     }
     if (!pin.allocations().isEmpty()) {
       columns.put("allocations", pin.allocations());
@@ -111,6 +116,38 @@ public final class Columns {
     columns.put("updated", pin.updated());
     columns.put("checksum", checksum(columns));
     return columns;
+  }
+
+  private static PinSpec storedSpec(Pin pin) {
+    PinSpec spec = PlacementNotes.storedSpec(pin, pin.requests());
+    return pin.rootSize() == 0
+        ? spec
+        : spec.toBuilder()
+            .userAllocations(
+                Stream.concat(
+                        spec.userAllocations().stream(), Stream.of(ROOT_SIZE + pin.rootSize()))
+                    .toList())
+            .build();
+  }
+
+  /// Completes a pin whose spec is that of its row.
+  static Pin fromStored(Pin stored) {
+    List<String> entries = stored.spec().userAllocations();
+    if (entries.isEmpty() || !entries.getLast().startsWith(ROOT_SIZE)) {
+      return PlacementNotes.fromStored(stored);
+    }
+    PinSpec spec =
+        stored.spec().toBuilder().userAllocations(entries.subList(0, entries.size() - 1)).build();
+    return PlacementNotes.fromStored(
+        stored
+            .withRequests(stored.requests(), spec, stored.created())
+            .withRootSize(Long.parseLong(entries.getLast().substring(ROOT_SIZE.length()))));
+  }
+
+  /// Returns the field `mode` of a `request_ref`, whose upper bits are the [state
+  /// code][RequestRef#stateCode].
+  static byte modeAndState(RequestRef ref) {
+    return (byte) (number(ref.mode()) | ref.stateCode() << 1);
   }
 
   /// Columns of a removed pin.
@@ -129,7 +166,7 @@ public final class Columns {
   }
 
   private static boolean isKeyed(Pin pin, RequestId id) {
-    RequestRef ref = Stored.ref(pin, id);
+    RequestRef ref = pin.requests().find(id);
     return ref != null && ref.keyed();
   }
 
@@ -289,12 +326,11 @@ public final class Columns {
   public static Map<String, @Nullable Object> changed(
       Map<String, Object> before, Map<String, Object> now) {
     Map<String, @Nullable Object> changed = new LinkedHashMap<>();
-    now.forEach(
-        (name, value) -> {
-          if (!value.equals(before.get(name))) {
-            changed.put(name, value);
-          }
-        });
+    now.forEach((name, value) -> {
+      if (!value.equals(before.get(name))) {
+        changed.put(name, value);
+      }
+    });
     for (String name : before.keySet()) {
       if (!now.containsKey(name)) {
         changed.put(name, null);
@@ -384,7 +420,7 @@ public final class Columns {
       case RequestRef ref -> {
         write(bytes(ref.id()), out);
         out.writeBoolean(ref.keyed());
-        out.writeByte(number(ref.mode()));
+        out.writeByte(modeAndState(ref));
         out.writeInt(ref.replicationMin());
         out.writeInt(ref.replicationMax());
       }

@@ -175,8 +175,8 @@ public final class PinRows {
         .build();
   }
 
-  /// Writes the marker of a change, unless it has one. Every marker has a version, and
-  /// `IF NOT EXISTS` would make the batch read all columns.
+  /// Writes the marker of a change, unless it has one. Every marker has a version, and `IF NOT
+  /// EXISTS` would make the batch read all columns.
   public BoundStatement marker(Cid cid, long number, Map<String, Object> columns) {
     return bound(updateIf, cid, RowKey.before(number), columns)
         .setInt("ttl", BEFORE_SECONDS)
@@ -288,7 +288,7 @@ public final class PinRows {
         .newValue()
         .setByteBuffer("id", Columns.bytes(ref.id()))
         .setBoolean("keyed", ref.keyed())
-        .setByte("mode", Columns.number(ref.mode()))
+        .setByte("mode", Columns.modeAndState(ref))
         .setInt("rf_min", ref.replicationMin())
         .setInt("rf_max", ref.replicationMax());
   }
@@ -323,11 +323,12 @@ public final class PinRows {
     for (UdtValue ref : list(row, "requests", UdtValue.class)) {
       refs.add(
           new RequestRef(
-              id(Objects.requireNonNull(ref.getByteBuffer("id"))),
-              ref.getBoolean("keyed"),
-              Columns.mode(ref.getByte("mode")),
-              ref.getInt("rf_min"),
-              ref.getInt("rf_max")));
+                  id(Objects.requireNonNull(ref.getByteBuffer("id"))),
+                  ref.getBoolean("keyed"),
+                  Columns.mode((byte) (ref.getByte("mode") & 1)),
+                  ref.getInt("rf_min"),
+                  ref.getInt("rf_max"))
+              .withStateCode(ref.getByte("mode") >> 1));
     }
     SortedMap<String, Placement> placements = new TreeMap<>();
     map(row, "placements", UdtValue.class).forEach((peer, udt) -> placements.put(peer, of(udt)));
@@ -344,7 +345,7 @@ public final class PinRows {
             row.getLong("size"),
             Objects.requireNonNull(row.getInstant("updated")),
             version);
-    return new Stored(pin, version, number, row.getLong("lead_version"));
+    return new Stored(Columns.fromStored(pin), version, number, row.getLong("lead_version"));
   }
 
   /// Decodes a request from a row of part 1 or 4.

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /// @param pin the pin, or null if it never existed or was removed
 /// @param version the row's version, even for a removed pin; 0 if there is no row
 /// @param number the last change number, which is its position in the feed. For a pin imported from
-///     another store it is less than the version.
+///   another store it is less than the version.
 /// @param leadVersion the version of the leading request, or 0 without one
 public record Stored(@Nullable Pin pin, long version, long number, long leadVersion) {
 
@@ -50,11 +50,6 @@ public record Stored(@Nullable Pin pin, long version, long number, long leadVers
 
   /// The pin's reference to a request; null if the request is not on it.
   public static @Nullable RequestRef ref(Pin pin, RequestId id) {
-    for (RequestRef ref : pin.requests()) {
-      if (ref.id().equals(id)) {
-        return ref;
-      }
-    }
-    return null;
+    return pin.requests().find(id);
   }
 }
