@@ -199,11 +199,20 @@ final class WorkTable {
       task.item = item;
     } else {
       task.next = item;
-      if (task.item.action() == Action.PIN && item.action() == Action.UNPIN) {
+      if (task.item.action() == Action.PIN && cancels(item, run)) {
         stop(run, Run.Stop.CANCELLED);
       }
     }
     return true;
+  }
+
+  /// Returns whether an item of a later epoch must not wait for a running pin. A fetch without a
+  /// source lasts until it stalls.
+  private static boolean cancels(WorkItem item, Run run) {
+    boolean fetching = run.stage == Stage.SEARCH || run.stage == Stage.TRANSFER;
+    boolean narrower = run.item.recursive() && !item.recursive();
+    return item.action() == Action.UNPIN
+        || (fetching && (item.offline() || item.rootFirst() || narrower));
   }
 
   private void dispatch() {
@@ -269,7 +278,7 @@ final class WorkTable {
   /// Takes slots from searches and transfers in favour of waiting items.
   ///
   /// @param slice how long a first attempt may go without progress while others wait. It doubles
-  ///     with each failed attempt, so content that is slow to find is found eventually.
+  ///   with each failed attempt, so content that is slow to find is found eventually.
   synchronized void rebalance(Duration slice) {
     for (Lane lane : List.of(searches, transfers)) {
       divertStalled(lane, slice.dividedBy(2));

@@ -453,6 +453,14 @@ final class Worker {
         run,
         new Acknowledgement(item.cid(), item.epoch(), State.FAILED, reason, null, intact, false));
     counters.count(Counter.FAILED);
+    if (reason.startsWith(OUTSIDE)) {
+      String line =
+          "pin declined: cid="
+              + item.cid()
+              + ": the peer is draining or outside the pin's storage class";
+      throttle.say(OUTSIDE, more -> LOG.log(Level.INFO, line + more));
+      return;
+    }
     String action = run.stage == Stage.UNPIN ? "unpin" : "pin";
     String line =
         "%s failed: cid=%s attempt=%d: %s"

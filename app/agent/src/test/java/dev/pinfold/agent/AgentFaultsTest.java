@@ -14,6 +14,7 @@ import dev.pinfold.agent.verify.PinFilter;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.content.kubo.KuboClient;
 import dev.pinfold.content.kubo.KuboTimeouts;
+import dev.pinfold.model.Cid;
 import dev.pinfold.model.Priority;
 import java.io.IOException;
 import java.util.List;
@@ -71,6 +72,56 @@ final class AgentFaultsTest extends AgentFixture {
     agent();
     await(root, Status.PINNED);
     assertEquals(root + " direct", kubo.run("pin", "ls"));
+  }
+
+  @Test
+  void offlineItemOfALaterEpochCancelsARunningSearch() {
+    String cid = want(absent());
+    Agent agent = agent();
+    await(cid, Status.PINNING);
+
+    server.want(recursive(cid, true, false));
+    await(cid, Status.FAILED);
+    assertEquals(2, server.last(cid).epoch());
+    assertEquals(1, agent.figures().counts().cancelled());
+  }
+
+  @Test
+  void rootFirstItemPinsAndReportsTheRootWhileTheRestIsMissing() throws IOException {
+    String leaf = absent();
+    String root = want(parentOf(leaf));
+    agent();
+    await(root, Status.PINNING);
+
+    server.want(recursive(root, false, true));
+    Await.until("the root is reported", () -> server.last(root).rootBytes() > 0);
+    assertEquals(daemon.blocks().read(Cid.parse(root)).length, server.last(root).rootBytes());
+    assertEquals(root + " direct", kubo.run("pin", "ls"));
+
+    provide(leaf);
+    await(root, Status.PINNED);
+    assertEquals(root + " recursive", kubo.run("pin", "ls", "--type=recursive"));
+  }
+
+  private static WorkItem recursive(String cid, boolean offline, boolean rootFirst) {
+    return new WorkItem(
+        cid,
+        WorkItem.Action.PIN,
+        true,
+        2,
+        0,
+        List.of(),
+        null,
+        0,
+        Priority.NORMAL,
+        WorkItem.UNLIMITED,
+        false,
+        false,
+        WorkItem.Backup.NONE,
+        false,
+        offline,
+        rootFirst,
+        NamedOrigins.NONE);
   }
 
   private static WorkItem narrowing(String cid) {
