@@ -72,19 +72,18 @@ record AlertsResource(
     List<Alert> alerts = new ArrayList<>();
     addTo(alerts);
     exchange.json(
-        Json.document(
-            json -> {
-              json.beginObject().number("count", alerts.size()).beginArray("alerts");
-              for (Alert alert : alerts.subList(0, Math.min(TOLD_MAX, alerts.size()))) {
-                json.beginObject()
-                    .text("source", alert.source())
-                    .text("name", alert.name())
-                    .text("subject", alert.subject())
-                    .text("message", alert.message())
-                    .endObject();
-              }
-              json.endArray().endObject();
-            }));
+        Json.document(json -> {
+          json.beginObject().number("count", alerts.size()).beginArray("alerts");
+          for (Alert alert : alerts.subList(0, Math.min(TOLD_MAX, alerts.size()))) {
+            json.beginObject()
+                .text("source", alert.source())
+                .text("name", alert.name())
+                .text("subject", alert.subject())
+                .text("message", alert.message())
+                .endObject();
+          }
+          json.endArray().endObject();
+        }));
   }
 
   private static Alert disputed(String peer, List<Cid> cids) {
@@ -179,7 +178,12 @@ record AlertsResource(
       if (!peer.error().isEmpty()) {
         alerts.add(new Alert("peers", "daemon_down", peer.id(), peer.error()));
       } else if (!services.peers().isAlive(peer)) {
-        alerts.add(new Alert("peers", "peer_silent", peer.id(), ""));
+        alerts.add(
+            new Alert(
+                "peers",
+                "peer_silent",
+                peer.id(),
+                "the agent sends no heartbeats; check its process and its connection to the server"));
       } else if (services.peers().mesh().isIsolated(peer)) {
         alerts.add(
             new Alert(

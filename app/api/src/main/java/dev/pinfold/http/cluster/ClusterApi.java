@@ -59,12 +59,11 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// The routes of the IPFS Cluster REST API.
-/// Reads show the caller's [VisiblePins], and writes change its own requests. A response is
-/// sent once its effect is durable and visible to all later requests. An invalid option changes
-/// nothing, and `mode=direct` is honoured on every route.
-/// `local=true` refers to the [LocalPeer].
-/// `cluster-openapi.yaml`, served at `/openapi.yaml`, describes each route.
+/// The routes of the IPFS Cluster REST API. Reads show the caller's [VisiblePins], and writes
+/// change its own requests. A response is sent once its effect is durable and visible to all later
+/// requests. An invalid option changes nothing, and `mode=direct` is honoured on every route.
+/// `local=true` refers to the [LocalPeer]. `cluster-openapi.yaml`, served at `/openapi.yaml`,
+/// describes each route.
 public final class ClusterApi {
 
   private static final String JSON = "application/json";
@@ -163,6 +162,7 @@ public final class ClusterApi {
   private final @Nullable URI console;
 
   /// Creates the API.
+  ///
   /// @param uploads null without an IPFS daemon; routes that need one then return 501
   /// @param highest the highest priority that tenants may request
   /// @param token serves `POST /token`
@@ -196,11 +196,10 @@ public final class ClusterApi {
 
   /// Wraps a handler that writes, so that suspended owners are rejected.
   private Handler changing(Handler handler) {
-    return translatingErrors(
-        exchange -> {
-          owner(exchange).checkMayWrite();
-          handler.handle(exchange);
-        });
+    return translatingErrors(exchange -> {
+      owner(exchange).checkMayWrite();
+      handler.handle(exchange);
+    });
   }
 
   private Owner owner(Exchange exchange) {
@@ -277,6 +276,7 @@ public final class ClusterApi {
   }
 
   /// Streams one line for each pin that matches the labels.
+  ///
   /// @param all scans all pins; used for an operator whose filter is not selective
   private void list(Exchange exchange, ExtensionFilter labels, Line line, Consumer<ItemSink> all) {
     VisiblePins visible = visible(exchange);
@@ -411,7 +411,11 @@ public final class ClusterApi {
 
   /// Reads the options of a pin. A tenant has the same limits as an owner's token.
   private PinSpec options(Exchange exchange) {
-    PinSpec spec = PinOptions.read(exchange.query(), service.confirmedClock().forDeadlines());
+    PinSpec spec =
+        PinOptions.read(
+            exchange.query(),
+            service.confirmedClock().forDeadlines(),
+            id -> peers.find(id) != null);
     if (exchange.principal().confined()) {
       PinOptions.checkForTenant(spec, highest);
     }

@@ -21,6 +21,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -31,15 +32,19 @@ final class PinOptions {
 
   private final Query query;
   private final Clock clock;
+  private final Predicate<String> isPeer;
 
-  private PinOptions(Query query, Clock clock) {
+  private PinOptions(Query query, Clock clock, Predicate<String> isPeer) {
+    this.isPeer = isPeer;
     this.query = query;
     this.clock = clock;
   }
 
+  /// @param isPeer tests whether a peer is registered. An agent can have an ID that is not a libp2p
+  ///   one
   /// @throws dev.pinfold.http.error.FailureException 400 with the cluster's message
-  static PinSpec read(Query query, Clock clock) {
-    return new PinOptions(query, clock).spec();
+  static PinSpec read(Query query, Clock clock, Predicate<String> isPeer) {
+    return new PinOptions(query, clock, isPeer).spec();
   }
 
   /// Returns the request for a pin with these options. An update from a CID to itself is a plain
@@ -119,7 +124,7 @@ final class PinOptions {
     for (String part : query.first("user-allocations", "").split(",", -1)) {
       try {
         if (!part.isEmpty()) {
-          peers.add(PeerId.parse(part).toString());
+          peers.add(isPeer.test(part) ? part : PeerId.parse(part).toString());
         }
       } catch (ProblemException _) {
         // The cluster leaves out invalid peer ids.
@@ -191,6 +196,7 @@ final class PinOptions {
   }
 
   /// Parses the filter of a pin list.
+  ///
   /// @throws dev.pinfold.http.error.FailureException 400, naming the invalid parameter
   static ExtensionFilter filter(Query query) {
     return ExtensionFilter.read(new FilterParameters(query));

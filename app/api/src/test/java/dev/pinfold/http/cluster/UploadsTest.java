@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.pinfold.http.MemoryTransport;
 import dev.pinfold.model.Cid;
+import dev.pinfold.model.Pin;
 import dev.pinfold.pins.Command;
 import dev.pinfold.pins.Command.Observation;
 import dev.pinfold.pins.service.Peer;
@@ -19,6 +20,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -137,6 +139,15 @@ class UploadsTest extends KuboFixture {
     assertHeldAfterRound(cluster.uploads());
     cluster.observe("peer-1", cid, Observation.PINNED);
     assertNothingLeft(cluster.uploads());
+  }
+
+  @Test
+  void preferredPeerWithoutALibp2pIdIsAllocated() throws IOException {
+    List.of("peer-2", "peer-3", "peer-4").forEach(peer -> cluster.live(peer, "daemon-" + peer));
+    upload("replication=1&user-allocations=peer-3,unknown");
+    Pin pin = Objects.requireNonNull(cluster.store.pin(cid));
+    assertEquals(List.of("peer-3"), pin.spec().userAllocations());
+    assertEquals(List.of("peer-3"), pin.allocations());
   }
 
   @Test
