@@ -1,15 +1,8 @@
 package dev.pinfold.model;
 
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
-import java.io.DataInput;
-import java.io.DataInputStream;
-import java.io.DataOutput;
-import java.io.DataOutputStream;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
+import dev.pinfold.base.Sha256;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -29,6 +22,9 @@ public final class RequestPage {
 
   private static final int NAME_BYTES = 12;
 
+  /// The most bytes of a stored request, without the name of its class.
+  private static final int FIXED_BYTES_MAX = 64;
+
   private static final int KEYED = 1;
   private static final int DIRECT = 2;
   private static final int HAS_CLASS = 4;
@@ -37,6 +33,7 @@ public final class RequestPage {
   private final List<RequestRef> refs;
   private final String name;
   private final int[] payers;
+  private final String kindsKey;
   private final Map<RequestRef.Kind, RequestRef> kinds = new LinkedHashMap<>();
 
   /// @param refs at least one, in the order of their ids
@@ -45,6 +42,7 @@ public final class RequestPage {
     this.name = nameOf(encode(refs));
     this.payers = refs.stream().mapToInt(ref -> ref.id().payer()).sorted().toArray();
     refs.forEach(ref -> kinds.putIfAbsent(ref.kind(), ref));
+    this.kindsKey = kinds.keySet().toString().intern();
   }
 
   /// Returns the first 96 bits of the SHA-256 of [#bytes], in URL-safe base 64.
@@ -59,6 +57,12 @@ public final class RequestPage {
   /// Returns the oldest request of each kind, in the order of their ids.
   Map<RequestRef.Kind, RequestRef> kinds() {
     return kinds;
+  }
+
+  /// Returns whether two pages have the same kinds in the same order, without comparing them one by
+  /// one.
+  boolean hasKindsOf(RequestPage other) {
+    return kindsKey.equals(other.kindsKey);
   }
 
   boolean hasPayer(int owner) {
@@ -76,92 +80,92 @@ public final class RequestPage {
       return null;
     }
     List<RequestRef> refs = new ArrayList<>();
-    try (DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes))) {
-      while (in.available() > 0) {
-        refs.add(read(in));
-      }
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
+    for (ByteBuffer in = ByteBuffer.wrap(bytes); in.hasRemaining(); ) {
+      refs.add(read(in));
     }
+
     return new RequestPage(refs);
   }
 
   private static String nameOf(byte[] bytes) {
-    try {
-      byte[] hash = MessageDigest.getInstance("SHA-256").digest(bytes);
-      return Base64.getUrlEncoder().encodeToString(Arrays.copyOf(hash, NAME_BYTES));
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException(e);
-    }
+    return Base64.getUrlEncoder().encodeToString(Arrays.copyOf(Sha256.of(bytes), NAME_BYTES));
   }
 
   private static byte[] encode(List<RequestRef> refs) {
-    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-    try (DataOutputStream out = new DataOutputStream(bytes)) {
-      for (RequestRef ref : refs) {
-        write(ref, out);
-      }
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-    return bytes.toByteArray();
+    ByteBuffer out =
+        ByteBuffer.allocate(
+            refs.stream().mapToInt(ref -> FIXED_BYTES_MAX + 3 * ref.className().length()).sum());
+    refs.forEach(ref -> write(ref, out));
+    return Arrays.copyOf(out.array(), out.position());
   }
 
-  private static void write(RequestRef ref, DataOutput out) throws IOException {
+  private static void write(RequestRef ref, ByteBuffer out) {
     ClassLabel label = ref.label();
     TierLabel tier = ref.tier();
-    out.writeLong(ref.id().uuid().getMostSignificantBits());
-    out.writeLong(ref.id().uuid().getLeastSignificantBits());
-    out.writeByte(
+    int flags =
         (ref.keyed() ? KEYED : 0)
             | (ref.mode() == PinMode.DIRECT ? DIRECT : 0)
             | (label == null ? 0 : HAS_CLASS)
-            | (tier == null ? 0 : HAS_TIER));
-    out.writeByte(ref.stateCode());
-    out.writeInt(ref.replicationMin());
-    out.writeInt(ref.replicationMax());
+            | (tier == null ? 0 : HAS_TIER);
+    out.putLong(ref.id().uuid().getMostSignificantBits())
+        .putLong(ref.id().uuid().getLeastSignificantBits())
+        .put((byte) flags)
+        .put((byte) ref.stateCode())
+        .putInt(ref.replicationMin())
+        .putInt(ref.replicationMax());
     if (label != null) {
-      out.writeUTF(label.name());
-      out.writeBoolean(label.inherited());
-      out.writeInt(label.owner());
-      out.writeInt(label.account());
+      putText(label.name(), out)
+          .put((byte) (label.inherited() ? 1 : 0))
+          .putInt(label.owner())
+          .putInt(label.account());
     }
     if (tier != null) {
-      out.writeUTF(tier.tier().word());
-      out.writeBoolean(tier.inherited());
-      out.writeInt(tier.owner());
-      out.writeInt(tier.account());
-      out.writeInt(tier.revision());
-      out.writeLong(tier.since().getEpochSecond());
+      putText(tier.tier().word(), out)
+          .put((byte) (tier.inherited() ? 1 : 0))
+          .putInt(tier.owner())
+          .putInt(tier.account())
+          .putInt(tier.revision())
+          .putLong(tier.since().getEpochSecond());
     }
   }
 
-  private static RequestRef read(DataInput in) throws IOException {
-    RequestId id = new RequestId(new UUID(in.readLong(), in.readLong()));
-    int flags = in.readByte();
-    int state = in.readByte();
+  private static ByteBuffer putText(String text, ByteBuffer out) {
+    byte[] utf8 = text.getBytes(StandardCharsets.UTF_8);
+    return out.putChar((char) utf8.length).put(utf8);
+  }
+
+  private static RequestRef read(ByteBuffer in) {
+    RequestId id = new RequestId(new UUID(in.getLong(), in.getLong()));
+    int flags = in.get();
+    int state = in.get();
     return new RequestRef(
             id,
             (flags & KEYED) != 0,
             (flags & DIRECT) != 0 ? PinMode.DIRECT : PinMode.RECURSIVE,
-            in.readInt(),
-            in.readInt(),
+            in.getInt(),
+            in.getInt())
+        .withLabels(
             (flags & HAS_CLASS) == 0
                 ? null
-                : new ClassLabel(in.readUTF(), in.readBoolean(), in.readInt(), in.readInt()),
-            (flags & HAS_TIER) == 0 ? null : readTier(in),
-            null)
+                : new ClassLabel(text(in), in.get() != 0, in.getInt(), in.getInt()),
+            (flags & HAS_TIER) == 0 ? null : readTier(in))
         .withStateCode(state);
   }
 
-  private static TierLabel readTier(DataInput in) throws IOException {
+  private static TierLabel readTier(ByteBuffer in) {
     return new TierLabel(
-        Tier.of(in.readUTF()).orElseThrow(),
-        in.readBoolean(),
-        in.readInt(),
-        in.readInt(),
-        in.readInt(),
-        Instant.ofEpochSecond(in.readLong()));
+        Tier.of(text(in)).orElseThrow(),
+        in.get() != 0,
+        in.getInt(),
+        in.getInt(),
+        in.getInt(),
+        Instant.ofEpochSecond(in.getLong()));
+  }
+
+  private static String text(ByteBuffer in) {
+    byte[] utf8 = new byte[in.getChar()];
+    in.get(utf8);
+    return new String(utf8, StandardCharsets.UTF_8);
   }
 
   @Override

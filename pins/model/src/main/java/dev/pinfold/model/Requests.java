@@ -66,7 +66,11 @@ public final class Requests extends AbstractList<RequestRef> {
 
   private List<RequestRef> reduce() {
     Map<RequestRef.Kind, RequestRef> oldest = new LinkedHashMap<>();
-    pages.forEach(page -> page.kinds().forEach(oldest::putIfAbsent));
+    for (int i = 0; i < pages.size(); i++) {
+      if (i == 0 || !pages.get(i).hasKindsOf(pages.get(i - 1))) {
+        pages.get(i).kinds().forEach(oldest::putIfAbsent);
+      }
+    }
     inline.forEach(ref -> oldest.putIfAbsent(ref.kind(), ref));
     return List.copyOf(oldest.values());
   }
@@ -146,6 +150,11 @@ public final class Requests extends AbstractList<RequestRef> {
   public List<RequestRef> ofOwner(int owner) {
     List<RequestRef> candidates = owner == RequestId.RETENTION_OWNER ? this : ofPayer(owner);
     return candidates.stream().filter(ref -> ref.owner() == owner).toList();
+  }
+
+  /// Returns an owner's [keyed][RequestRef#keyed] request, or null.
+  public @Nullable RequestRef keyed(int owner) {
+    return ofOwner(owner).stream().filter(RequestRef::keyed).findFirst().orElse(null);
   }
 
   /// Adds a request, or replaces the one with its id.

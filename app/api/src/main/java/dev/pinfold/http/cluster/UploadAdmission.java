@@ -197,8 +197,7 @@ public final class UploadAdmission implements AutoCloseable {
     if (pin == null) {
       return PinSpec.DEFAULT;
     }
-    return pin.requests().stream()
-        .filter(ref -> ref.keyed() && ref.owner() == current.number())
+    return Stream.ofNullable(pin.requests().keyed(current.number()))
         .flatMap(ref -> Stream.ofNullable(uploads.store().request(ref.id())))
         .map(PinRequest::spec)
         .findFirst()

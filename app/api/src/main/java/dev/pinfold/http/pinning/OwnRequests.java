@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Finds the calling owner's requests. Other owners' requests are treated as nonexistent.
@@ -37,8 +38,9 @@ final class OwnRequests {
 
   /// Parses a request ID. IPFS Cluster uses CIDs as request IDs, so a CID stands for the owner's
   /// keyed request on it, such as an imported one.
+  ///
   /// @throws ProblemException `request_not_found` if it is invalid, because IDs are opaque to
-  ///     clients
+  ///   clients
   RequestId id(Owner owner, String text) {
     return RequestId.parse(text)
         .or(() -> keyed(owner, text))
@@ -65,13 +67,11 @@ final class OwnRequests {
     if (pin == null) {
       return Optional.empty();
     }
-    return pin.requests().stream()
-        .filter(ref -> ref.keyed() && ref.owner() == owner.number())
-        .map(RequestRef::id)
-        .findAny();
+    return Stream.ofNullable(pin.requests().keyed(owner.number())).map(RequestRef::id).findAny();
   }
 
   /// Returns the request with this ID.
+  ///
   /// @throws ProblemException `request_not_found`
   PinRequest find(Owner owner, String text) {
 
@@ -96,6 +96,7 @@ final class OwnRequests {
   }
 
   /// Removes a request, unless this operation has already removed it.
+  ///
   /// @throws ProblemException `request_not_found`, `owner_suspended`
   void release(Owner owner, String text, @Nullable Operation operation) {
     if (!isDone(operation)) {
@@ -110,8 +111,9 @@ final class OwnRequests {
   }
 
   /// Removes requests.
+  ///
   /// @return one outcome per request, in order; a concurrently removed one yields
-  ///     `request_not_found`
+  ///   `request_not_found`
   /// @throws ProblemException `owner_suspended`
   List<Outcome> release(Owner owner, List<PinRequest> requests) {
     return release(owner, requests, null);

@@ -118,9 +118,8 @@ final class UploadCompletion implements UploadSource {
     for (int i = 0; i < cids.size(); i++) {
       Pin pin = pins.get(i);
       if (pin == null
-          || pin.requests().stream()
-              .noneMatch(
-                  ref -> ref.keyed() && ref.isActive() && ref.owner() == record.grant().owner())) {
+          || pin.requests().ofOwner(record.grant().owner()).stream()
+              .noneMatch(ref -> ref.keyed() && ref.isActive())) {
         return cids.get(i);
       }
     }

@@ -47,7 +47,7 @@ final class StorageHistory {
 
   /// Returns the time of the oldest request. Under load, the times in ids run ahead of the clock.
   private static long requestedAt(Pin pin) {
-    return pin.requests().stream()
+    return pin.requests().kinds().stream()
         .mapToLong(ref -> ref.id().millis())
         .reduce(pin.created().toEpochMilli(), Math::min);
   }

@@ -6,8 +6,10 @@ import dev.pinfold.base.ProblemException;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinRequest;
+import dev.pinfold.model.PinStatus;
 import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.model.RequestId;
+import dev.pinfold.pins.Command;
 import dev.pinfold.pins.ForwardingPinStore;
 import dev.pinfold.pins.MovablePinStore;
 import dev.pinfold.pins.Outcome;
@@ -81,12 +83,24 @@ final class ServingPinStore extends ForwardingPinStore {
   private static Set<String> subjects(List<Submission> batch, List<Outcome> outcomes) {
     Set<String> subjects = new HashSet<>();
     batch.forEach(submission -> subjects.add(ReadCache.ofPin(submission.command().cid())));
-    for (Outcome outcome : outcomes) {
-      if (outcome instanceof Outcome.Done(Pin pin, _, _) && pin != null) {
-        pin.requests().forEach(request -> subjects.add(ReadCache.ofLists(request.owner())));
+    for (int i = 0; i < outcomes.size(); i++) {
+      if (outcomes.get(i) instanceof Outcome.Done(Pin pin, PinRequest own, _) && pin != null) {
+        if (own != null && leavesOthersAlone(batch.get(i).command(), pin)) {
+          subjects.add(ReadCache.ofLists(own.owner()));
+        } else {
+          pin.requests().forEach(request -> subjects.add(ReadCache.ofLists(request.owner())));
+        }
       }
     }
     return subjects;
+  }
+
+  /// Returns whether a command changes nothing that the lists of a popular CID's other owners show.
+  private static boolean leavesOthersAlone(Command command, Pin pin) {
+    return (command instanceof Command.Want || command instanceof Command.Release)
+        && !pin.requests().pages().isEmpty()
+        && pin.requests().kinds().stream()
+            .allMatch(ref -> !ref.isActive() || pin.statusOf(ref) == PinStatus.PINNED);
   }
 
   @Override

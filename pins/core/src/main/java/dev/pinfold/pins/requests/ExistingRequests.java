@@ -1,5 +1,6 @@
 package dev.pinfold.pins.requests;
 
+import dev.pinfold.model.RequestRef;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinMode;
 import dev.pinfold.model.PinSpec;
@@ -19,14 +20,12 @@ public final class ExistingRequests {
   /// keeps all the content of a new keyed one for at least as long. Returns false if the owner has
   /// a keyed request, which the store finds itself.
   public static boolean cover(PinStore store, int owner, @Nullable Pin pin, PinSpec wanted) {
-    if (pin == null
-        || wanted.type() != PinType.DATA
-        || pin.requests().stream().anyMatch(ref -> ref.keyed() && ref.owner() == owner)) {
+    if (pin == null || wanted.type() != PinType.DATA || pin.requests().keyed(owner) != null) {
       return false;
     }
     Instant end = Objects.requireNonNullElse(wanted.expireAt(), Instant.MAX);
-    return pin.requests().stream()
-        .filter(ref -> ref.owner() == owner && ref.isActive())
+    return pin.requests().ofOwner(owner).stream()
+        .filter(RequestRef::isActive)
         .filter(ref -> ref.mode() == PinMode.RECURSIVE || wanted.mode() == PinMode.DIRECT)
         .flatMap(ref -> Stream.ofNullable(store.request(ref.id())))
         .map(request -> Objects.requireNonNullElse(request.spec().expireAt(), Instant.MAX))

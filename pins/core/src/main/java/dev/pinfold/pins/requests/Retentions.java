@@ -315,8 +315,8 @@ public final class Retentions {
     for (PinRequest retention : older) {
       Root root = root(retention);
       int safeCopies =
-          newest.pin().requests().stream()
-              .filter(ref -> ref.id().equals(replaced.id()) && ref.isActive())
+          Stream.ofNullable(newest.pin().requests().find(replaced.id()))
+              .filter(RequestRef::isActive)
               .mapToInt(ref -> assessment.safeFor(ref, Retention.since(retention)))
               .sum();
       if (root != null && !root.isRejected() && safeCopies < Math.max(1, root.copies())) {
@@ -337,9 +337,7 @@ public final class Retentions {
 
   private @Nullable Root root(PinRequest request) {
     Pin pin = store.pin(request.cid());
-    return pin == null || pin.requests().stream().noneMatch(ref -> ref.id().equals(request.id()))
-        ? null
-        : new Root(request, pin);
+    return pin == null || pin.requests().find(request.id()) == null ? null : new Root(request, pin);
   }
 
   private List<PinRequest> retentionsFor(Cid cid, RequestId successor) {

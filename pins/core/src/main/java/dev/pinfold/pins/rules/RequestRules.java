@@ -100,7 +100,7 @@ final class RequestRules {
     } else if (before == null
         && !id.isRetention()
         && spec.mode() == PinMode.DIRECT
-        && wanted.mode() == PinMode.RECURSIVE
+        && DirectRules.needsRoot(wanted)
         && found.status() != PinStatus.PINNED) {
       // A new work item makes each peer pin and report the root block before it fetches the rest.
       retry = Retry.UNFINISHED;
@@ -235,7 +235,7 @@ final class RequestRules {
     if (old.owner() == over.to()) {
       return Change.nothing(pin, new Outcome.Done(pin, request, false));
     }
-    boolean isKeyed = old.keyed() && keyed(pin, over.to()) == null;
+    boolean isKeyed = old.keyed() && pin.requests().keyed(over.to()) == null;
     RequestId id = old.id().of(over.to());
     Requests refs = pin.requests().without(old.id()).with(old.withId(id, isKeyed));
     RequestId lead = Objects.requireNonNull(RequestRef.leading(refs.kinds()));
@@ -257,22 +257,13 @@ final class RequestRules {
 
   private static @Nullable RequestRef find(Pin pin, Command.Want want) {
     if (want.keyed()) {
-      return keyed(pin, want.id().owner());
+      return pin.requests().keyed(want.id().owner());
     }
     return want.expectedVersion() == null ? null : pin.requests().find(want.id());
   }
 
   private static @Nullable RequestRef find(Pin pin, Command.Release release) {
     RequestId id = release.id();
-    return id == null ? keyed(pin, release.owner()) : pin.requests().find(id);
-  }
-
-  private static @Nullable RequestRef keyed(Pin pin, int owner) {
-    for (RequestRef ref : pin.requests().ofOwner(owner)) {
-      if (ref.keyed()) {
-        return ref;
-      }
-    }
-    return null;
+    return id == null ? pin.requests().keyed(release.owner()) : pin.requests().find(id);
   }
 }

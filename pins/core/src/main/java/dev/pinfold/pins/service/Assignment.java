@@ -22,10 +22,10 @@ import java.util.function.ObjIntConsumer;
 /// A work item for one peer, combined from all requests on the pin.
 ///
 /// @param owner the number of the owner whose request has the highest priority, unless that request
-///     needs only the root of a DAG that is still to be measured; -1 for an unpin
+///   needs only the root of a DAG that is still to be measured; -1 for an unpin
 /// @param priority the highest priority of all requests
 /// @param origins the allowed origins of all requests, followed by the addresses of peers that have
-///     the pin
+///   the pin
 public record Assignment(
     Pin pin, Placement placement, int owner, Priority priority, List<String> origins) {
   /// Each request costs a read, so only this many of the newest count besides the leading one.
@@ -88,7 +88,7 @@ public record Assignment(
     if (pin.size() > 0 || Charges.covers(pin, preferred, pin.mode())) {
       return preferred;
     }
-    return pin.requests().stream()
+    return pin.requests().kinds().stream()
         .filter(ref -> ref.isActive() && ref.mode() == pin.mode())
         .map(RequestRef::owner)
         .findFirst()

@@ -500,8 +500,7 @@ public final class PinService {
 
   private boolean changes(Owner owner, Command.Want want) {
     Pin pin = want.keyed() ? store.pin(want.cid()) : null;
-    return pin != null
-        && pin.requests().stream().anyMatch(ref -> ref.keyed() && ref.owner() == owner.number());
+    return pin != null && pin.requests().keyed(owner.number()) != null;
   }
 
   /// Imports requests with the times and peers that they had elsewhere, without events. Where those
@@ -563,8 +562,8 @@ public final class PinService {
 
   private @Nullable PinRequest own(Owner owner, Pin pin) {
     RequestRef own = null;
-    for (RequestRef ref : pin.requests()) {
-      if (ref.owner() == owner.number() && (own == null || ref.keyed())) {
+    for (RequestRef ref : pin.requests().ofOwner(owner.number())) {
+      if (own == null || ref.keyed()) {
         own = ref;
       }
     }
@@ -991,7 +990,9 @@ public final class PinService {
   }
 
   private Outcome readmit(Outcome recovered, IntPredicate owners) {
-    if (!(recovered instanceof Outcome.Done(Pin pin, _, _)) || pin == null) {
+    if (!(recovered instanceof Outcome.Done(Pin pin, _, _))
+        || pin == null
+        || pin.requests().kinds().stream().noneMatch(RequestRef::isRejected)) {
       return recovered;
     }
     Outcome result = recovered;

@@ -137,9 +137,8 @@ final class ShardedContent {
   }
 
   private static @Nullable RequestRef find(Owner owner, Withdrawal withdrawal, Pin pin) {
-    for (RequestRef ref : pin.requests()) {
-      if (ref.owner() == owner.number()
-          && (withdrawal.id() == null ? ref.keyed() : ref.id().equals(withdrawal.id()))) {
+    for (RequestRef ref : pin.requests().ofOwner(owner.number())) {
+      if (withdrawal.id() == null ? ref.keyed() : ref.id().equals(withdrawal.id())) {
         return ref;
       }
     }

@@ -208,9 +208,7 @@ record VersionWriter(Services services, NameRecords records) {
 
   private static @Nullable RequestRef refOf(Version version, @Nullable Pin pin) {
     RequestId id = holderOf(version);
-    return pin == null
-        ? null
-        : pin.requests().stream().filter(ref -> ref.id().equals(id)).findAny().orElse(null);
+    return pin == null ? null : pin.requests().find(id);
   }
 
   /// Denied content never supersedes a version, because the operator is about to remove it.

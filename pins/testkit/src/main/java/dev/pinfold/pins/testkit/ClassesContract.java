@@ -213,6 +213,23 @@ abstract class ClassesContract extends ContractSection {
   }
 
   @Test
+  void status_cidStoredOnlyInAnotherClass_isCountedAsPinnedOnlyWithItsOwnReplicas() {
+    RequestId other = want(bob, A, PinSpec.DEFAULT).id();
+    run();
+    paused.add("eu2");
+    RequestId id = want(alice, A, PinSpec.DEFAULT).id();
+    run();
+    assertHolders(A, "eu1", "us1");
+    assertEquals(PinStatus.PINNING, request(id).status());
+    assertEquals(0, store.requestCounts(alice.number()).get(PinStatus.PINNED));
+    assertEquals(PinStatus.PINNED, request(other).status());
+
+    paused.clear();
+    run();
+    assertEquals(1, store.requestCounts(alice.number()).get(PinStatus.PINNED));
+  }
+
+  @Test
   void want_sharedCid_storesAndReleasesEachClassSeparately() {
     want(bob, A, new PinSpec.Builder().userAllocations(List.of("eu1")).build());
     run();

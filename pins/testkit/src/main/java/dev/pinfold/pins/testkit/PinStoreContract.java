@@ -45,6 +45,13 @@ public abstract class PinStoreContract {
   }
 
   @Nested
+  class Statuses extends StatusesContract {
+    Statuses() {
+      super(PinStoreContract.this);
+    }
+  }
+
+  @Nested
   class Requests extends RequestsContract {
     Requests() {
       super(PinStoreContract.this);

@@ -63,9 +63,9 @@ class PinRulesTest {
     change.put().forEach(request -> requests.put(request.id(), request));
     change.removed().forEach(request -> requests.remove(request.id()));
     if (pin != null) {
-      // The store tells all requests the status of their pin.
+      // A store updates the status of every request.
       for (RequestRef ref : pin.requests()) {
-        requests.computeIfPresent(ref.id(), (_, request) -> request.with(pin.status()));
+        requests.computeIfPresent(ref.id(), (_, request) -> request.with(pin.statusOf(ref)));
       }
     }
     return change;
@@ -234,12 +234,11 @@ class PinRulesTest {
         check(change, command);
         if (pin != null) {
           pin.placements()
-              .forEach(
-                  (peer, placement) -> {
-                    long before = epochs.getOrDefault(peer, 0L);
-                    assertTrue(placement.epoch() >= before, "epochs do not go back");
-                    epochs.put(peer, placement.epoch());
-                  });
+              .forEach((peer, placement) -> {
+                long before = epochs.getOrDefault(peer, 0L);
+                assertTrue(placement.epoch() >= before, "epochs do not go back");
+                epochs.put(peer, placement.epoch());
+              });
         }
         if (i % 20 == 19) {
           chance.replay();

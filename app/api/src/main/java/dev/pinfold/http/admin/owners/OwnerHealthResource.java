@@ -79,9 +79,10 @@ public record OwnerHealthResource(Services services) {
     if (pin == null) {
       return;
     }
-    for (RequestRef request : pin.requests()) {
-      if (request.owner() == owner && request.isActive() && !request.id().isRetention()) {
-        Pin visible = services.peers().topology().view(pin, pin.requests().ofOwner(owner));
+    List<RequestRef> own = pin.requests().ofOwner(owner);
+    for (RequestRef request : own) {
+      if (request.isActive() && !request.id().isRetention()) {
+        Pin visible = services.peers().topology().view(pin, own);
         PinHealth health = services.health().of(visible);
         if (REPORTED.contains(health)) {
           found.put(pin.cid(), new Finding(request, health));

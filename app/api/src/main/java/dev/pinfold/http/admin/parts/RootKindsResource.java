@@ -38,7 +38,7 @@ public record RootKindsResource(Function<Pin, @Nullable Kind> reader, Services s
     Map<String, String> kinds =
         PinBatches.abridged(services.store(), cids.stream().distinct().toList()).stream()
             .filter(Objects::nonNull)
-            .filter(pin -> pin.requests().stream().anyMatch(ref -> scope.has(ref.owner())))
+            .filter(pin -> !scope.requests(pin).isEmpty())
             .gather(
                 Gatherers.mapConcurrent(
                     CONCURRENCY, pin -> Map.entry(pin.cid().toString(), word(pin))))

@@ -69,12 +69,7 @@ public final class OwnedPinsResource {
 
   /// The owner's keyed request on a pin, or null.
   public static @Nullable RequestRef keyed(Pin pin, Owner owner) {
-    for (RequestRef ref : pin.requests()) {
-      if (ref.keyed() && ref.owner() == owner.number()) {
-        return ref;
-      }
-    }
-    return null;
+    return pin.requests().keyed(owner.number());
   }
 
   public void put(Exchange exchange) {
