@@ -12,13 +12,16 @@ import dev.pinfold.pins.rules.Change;
 import dev.pinfold.pins.rules.PinRules;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// A proposal that applies several acknowledgements of one pin in sequence, as a single change.
-/// Acknowledgements neither read nor write requests.
+/// Acknowledgements read no requests, but can add or remove the internal request of a root size.
 ///
 /// Used by one thread.
 final class JointAcknowledgement implements Proposal {
@@ -48,17 +51,40 @@ final class JointAcknowledgement implements Proposal {
     outcomes.clear();
     Pin pin = stored.pin();
     List<PinEvent> events = new ArrayList<>();
+    Map<RequestId, PinRequest> put = new LinkedHashMap<>();
+    Map<RequestId, PinRequest> removed = new LinkedHashMap<>();
     Outcome last = new Outcome.Done(pin, null, false);
     for (Command.Acknowledge report : reports) {
       Change change = rules.apply(pin, report, requests, now, version);
       pin = change.after();
       events.addAll(change.events());
+      change.put().forEach(request -> put.put(request.id(), request));
+      change.removed().forEach(request -> removed.putIfAbsent(request.id(), request));
       outcomes.add(change.outcome());
       if (change.outcome() instanceof Outcome.Done) {
         last = change.outcome();
       }
     }
-    return new Change(stored.pin(), pin, List.of(), List.of(), events, last);
+    Pin before = stored.pin();
+    return new Change(
+        before,
+        pin,
+        onlyOn(pin, put.values(), before),
+        onlyOn(before, removed.values(), pin),
+        events,
+        last);
+  }
+
+  /// Returns those requests that `pin` has and `other` lacks, with their statuses in `pin`.
+  private static List<PinRequest> onlyOn(
+      @Nullable Pin pin, Collection<PinRequest> requests, @Nullable Pin other) {
+    return pin == null
+        ? List.of()
+        : requests.stream()
+            .filter(request -> Stored.ref(pin, request.id()) != null)
+            .filter(request -> other == null || Stored.ref(other, request.id()) == null)
+            .map(request -> request.with(pin.statusOf(request.id())))
+            .toList();
   }
 
   /// Returns the outcome of one report. An accepted report gets the pin after all of them, because
