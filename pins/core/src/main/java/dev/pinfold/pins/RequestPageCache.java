@@ -25,26 +25,34 @@ public final class RequestPageCache {
     pages.put(page.name(), page);
   }
 
+  /// Returns a cached page, or null.
+  public @Nullable RequestPage find(String name) {
+    return pages.getIfPresent(name);
+  }
+
   /// Returns a page of a pin.
   ///
   /// @param stored reads the page, and returns null if the store lacks it
   /// @throws ProblemException `storage_corrupt` if the page is missing or damaged
   public RequestPage get(Cid cid, String name, Supplier<byte @Nullable []> stored) {
-    RequestPage page = pages.getIfPresent(name);
+    RequestPage page = find(name);
     if (page == null) {
       byte[] bytes = stored.get();
       page = bytes == null ? null : RequestPage.decode(name, bytes);
       if (page == null) {
-        throw new ProblemException(
-            Problem.of(
-                    Problem.Kind.CORRUPT,
-                    ErrorCodes.STORAGE_CORRUPT,
-                    "a page of the pin's requests is missing or damaged; restore the store from a backup")
-                .with("cid", cid.toString())
-                .with("page", name));
+        throw new ProblemException(missing(cid).with("page", name));
       }
       add(page);
     }
     return page;
+  }
+
+  /// Returns the problem of a pin with a missing or damaged page.
+  public static Problem missing(Cid cid) {
+    return Problem.of(
+            Problem.Kind.CORRUPT,
+            ErrorCodes.STORAGE_CORRUPT,
+            "a page of the pin's requests is missing or damaged; restore the store from a backup")
+        .with("cid", cid.toString());
   }
 }

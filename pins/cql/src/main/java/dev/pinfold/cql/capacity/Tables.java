@@ -1,6 +1,8 @@
 package dev.pinfold.cql.capacity;
 
 import dev.pinfold.cql.pins.StoreBounds;
+import dev.pinfold.model.RequestPage;
+import dev.pinfold.model.Requests;
 import java.util.List;
 
 /// Calculates the contents of each table from the store's partitioning.
@@ -18,6 +20,9 @@ final class Tables {
 
   /// Bytes of a reference to a request.
   static final double REFERENCE_BYTES = 54;
+
+  /// Bytes of the name of a page of requests in the row of its pin.
+  private static final double PAGE_NAME_BYTES = 12;
 
   /// Lengths of an entry's key and value.
   static final double ENTRY_LENGTHS = 8;
@@ -127,16 +132,25 @@ final class Tables {
   private TableLoad history() {
     double perSecond = workload.changes() - workload.gone();
     double rows = perSecond * StoreBounds.BEFORE_SECONDS;
-    // Each request on the busiest pin was a change, with a former state of one request less.
+    // Each request on the busiest pin was a change, with half of the others in its former state.
     double busiest = demand.busiestPin();
-    double references = busiest * (busiest - 1) / 2 / Math.max(1, rows);
+    double references = busiest * referencesInRow((busiest - 1) / 2) / Math.max(1, rows);
     return TableLoad.of(
         "pin_history",
         rows,
         writers * StoreBounds.BEFORE_SECONDS / StoreBounds.HISTORY_BUCKET_SECONDS,
         most(perSecond / writers * StoreBounds.HISTORY_BUCKET_SECONDS),
-        sizes.row("pin_history").with(morePin(demand.requestsPerPin() + references)),
+        sizes
+            .row("pin_history")
+            .with(morePin(referencesInRow(demand.requestsPerPin()) + references)),
         "one second of one server");
+  }
+
+  /// Returns the size of a pin's requests in its former state, as a number of references. On
+  /// average half of the inline places are used; the other half stands for the replaced pages.
+  private static double referencesInRow(double requests) {
+    double names = requests / RequestPage.REQUESTS_MAX * PAGE_NAME_BYTES / REFERENCE_BYTES;
+    return Math.min(requests, Requests.INLINE_MAX + names);
   }
 
   private TableLoad outcomes() {

@@ -6,19 +6,24 @@ import com.datastax.oss.driver.api.core.cql.DefaultBatchType;
 import com.datastax.oss.driver.api.core.cql.Statement;
 import dev.pinfold.cql.pins.Attempt.Planned;
 import dev.pinfold.cql.pins.rows.Columns;
+import dev.pinfold.cql.pins.rows.PageRows;
 import dev.pinfold.cql.pins.rows.PinRows;
 import dev.pinfold.cql.pins.rows.PinRows.RowKey;
 import dev.pinfold.cql.pins.rows.Stored;
+import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinRequest;
+import dev.pinfold.model.RequestChange;
 import dev.pinfold.model.RequestId;
-import dev.pinfold.model.RequestRef;
+import dev.pinfold.model.RequestPage;
 import dev.pinfold.pins.Operation;
 import dev.pinfold.pins.Outcome;
 import dev.pinfold.pins.PastOperation;
 import dev.pinfold.pins.rules.Change;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -47,6 +52,7 @@ record Batches(PinRows rows) {
             after == null && plan.version() == plan.number() ? PinRows.GONE_SECONDS : 0));
     batch.addStatement(rows.marker(attempt.cid, plan.number(), attempt.marker));
     requestRows(attempt, batch);
+    pageRows(attempt.cid, stored.pin(), after, batch);
     if (attempt.operation != null && plan.change().outcome() instanceof Outcome.Done done) {
       outcomeRows(past(attempt, done), batch);
     }
@@ -76,26 +82,43 @@ record Batches(PinRows rows) {
     if (led != null) {
       now.putIfAbsent(led.id(), led);
     }
-    now.forEach(
-        (id, request) -> {
-          if (after != null && !id.equals(after.lead()) && Stored.ref(after, id) != null) {
-            PinRequest old = before == null || id.equals(before.lead()) ? null : attempt.before(id);
-            Map<String, @Nullable Object> columns =
-                Columns.changed(old == null ? Map.of() : Columns.of(old), Columns.of(request));
-            batch.addStatement(rows.update(attempt.cid, RowKey.request(id), columns, 0));
-          }
-        });
-    if (before != null) {
-      for (RequestRef ref : before.requests()) {
-        boolean had = !ref.id().equals(before.lead());
-        boolean has =
-            after != null
-                && !ref.id().equals(after.lead())
-                && (Stored.ref(after, ref.id()) != null);
-        if (had && !has) {
-          batch.addStatement(rows.delete(attempt.cid, RowKey.request(ref.id())));
-        }
+    now.forEach((id, request) -> {
+      if (after != null && !id.equals(after.lead()) && Stored.ref(after, id) != null) {
+        PinRequest old = before == null || id.equals(before.lead()) ? null : attempt.before(id);
+        Map<String, @Nullable Object> columns =
+            Columns.changed(old == null ? Map.of() : Columns.of(old), Columns.of(request));
+        batch.addStatement(rows.update(attempt.cid, RowKey.request(id), columns, 0));
       }
+    });
+    if (before == null) {
+      return;
+    }
+    // A request loses its row when it is removed or becomes the leading one.
+    List<RequestId> rowless = new ArrayList<>();
+    for (RequestChange each : RequestChange.between(before, after)) {
+      if (each.after() == null) {
+        rowless.add(each.id());
+      }
+    }
+    RequestId lead = after == null ? null : after.lead();
+    if (lead != null && Stored.ref(before, lead) != null) {
+      rowless.add(lead);
+    }
+    for (RequestId id : rowless) {
+      if (!id.equals(before.lead())) {
+        batch.addStatement(rows.delete(attempt.cid, RowKey.request(id)));
+      }
+    }
+  }
+
+  private void pageRows(
+      Cid cid, @Nullable Pin before, @Nullable Pin after, BatchStatementBuilder batch) {
+    for (RequestPage page : PageRows.onlyIn(before, after)) {
+      batch.addStatement(rows.delete(cid, RowKey.page(page.name())));
+    }
+    for (RequestPage page : PageRows.onlyIn(after, before)) {
+      batch.addStatement(rows.update(cid, RowKey.page(page.name()), PageRows.columns(page), 0));
+      rows.pages().remember(page);
     }
   }
 
@@ -124,8 +147,11 @@ record Batches(PinRows rows) {
     Outcome.Done done = past.outcome();
     Map<String, Object> columns = new LinkedHashMap<>();
     Pin pin = done.pin();
+    PinRequest request = done.request();
     if (pin != null) {
-      columns.putAll(Columns.of(pin, pin.version(), 0));
+      // An outcome can outlive the pin's pages, so it names none.
+      Pin summary = pin.summarizedFor(request == null ? 0 : request.owner());
+      columns.putAll(Columns.of(summary, pin.version(), 0));
     }
     columns.put("op_hash", ByteBuffer.wrap(operation.hash()));
     columns.put("op_at", past.at());
@@ -135,7 +161,6 @@ record Batches(PinRows rows) {
             RowKey.done(PinRows.DONE_PIN, operation.owner(), operation.id()),
             columns,
             0));
-    PinRequest request = done.request();
     if (request != null) {
       Map<String, Object> requested = new LinkedHashMap<>(Columns.of(request));
       requested.put("request_id", Columns.bytes(request.id()));

@@ -96,7 +96,8 @@ final class ChangeDecider {
     if (before.pin() == null) {
       return before.columns();
     }
-    writes.add(history.write(writers.number(), attempt.plan().number(), before));
+    Planned plan = attempt.plan();
+    writes.addAll(history.writes(writers.number(), plan.number(), before, plan.change().after()));
     return History.reference(writers.number());
   }
 

@@ -15,6 +15,7 @@ import dev.pinfold.cql.session.Waiting;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinRequest;
+import dev.pinfold.model.RequestChange;
 import dev.pinfold.model.RequestId;
 import dev.pinfold.model.RequestRef;
 import dev.pinfold.pins.ChangeWatch;
@@ -36,6 +37,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutorService;
@@ -45,6 +47,7 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.ObjLongConsumer;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Reads the changes of a keyspace as [BackupLines]: each pin as it was after each of its changes,
@@ -125,7 +128,7 @@ public final class ChangeHistory {
   /// @param target an earlier result of [#settled], greater than `after`
   /// @return the number up to which the lines are complete, at most `target`
   /// @throws ProblemException `changes_gone`, `pin_too_large`. The caller must then discard the
-  ///     lines
+  ///   lines
   public long read(long after, long target, ObjLongConsumer<byte[]> sink) {
     Span span = span(after, target);
     Map<Cid, List<Step>> byPin = new LinkedHashMap<>();
@@ -246,23 +249,24 @@ public final class ChangeHistory {
         || !FormerRequests.tracksEdits(before)) {
       return new Step(change, state, 0, List.of(), charges);
     }
-    Set<RequestId> edited = formerRequests.edited(change.cid(), change.number());
-    Map<RequestId, RequestRef> former = new LinkedHashMap<>();
-    before.requests().forEach(ref -> former.put(ref.id(), ref));
-    List<RequestRef> changed = new ArrayList<>();
-    for (RequestRef ref : after.requests()) {
-      RequestRef old = former.remove(ref.id());
-      boolean leads = ref.id().equals(after.lead()) || ref.id().equals(before.lead());
-      if (leads || !ref.equals(old) || edited.contains(ref.id())) {
-        changed.add(ref);
+    Set<RequestId> archived = new TreeSet<>(formerRequests.edited(change.cid(), change.number()));
+    Stream.of(before.lead(), after.lead()).filter(Objects::nonNull).forEach(archived::add);
+    List<RequestId> removed = new ArrayList<>();
+    for (RequestChange each : RequestChange.between(before, after)) {
+      if (each.after() == null) {
+        removed.add(each.id());
+      } else if (!Objects.equals(each.before(), each.after())) {
+        archived.add(each.id());
       }
     }
-    Pin partial = after.withRequests(changed, after.spec(), after.created());
+    Pin partial =
+        after.withRequests(
+            archived.stream().map(after.requests()::find).filter(Objects::nonNull).toList());
     return new Step(
         change,
         new Stored(partial, state.version(), state.number(), state.leadVersion()),
         before.version(),
-        List.copyOf(former.keySet()),
+        removed,
         charges);
   }
 
@@ -308,9 +312,8 @@ public final class ChangeHistory {
                 change.number());
           });
       step.charges()
-          .forEach(
-              (owner, usage) ->
-                  sink.accept(BackupLines.charge(owner, change.at(), usage), change.number()));
+          .forEach((owner, usage) ->
+              sink.accept(BackupLines.charge(owner, change.at(), usage), change.number()));
     }
   }
 
@@ -355,8 +358,10 @@ public final class ChangeHistory {
     if (then == null) {
       throw gone(pin.version());
     }
+    // A former block size has the last version of the pin that listed it.
+    long version = Math.min(then.version(), pin.version());
     return new PinRequest(
-        id, pin.cid(), then.keyed(), then.spec(), then.created(), pin.statusOf(id), then.version());
+        id, pin.cid(), then.keyed(), then.spec(), then.created(), pin.statusOf(id), version);
   }
 
   private static long reserve(PinRequest request) {

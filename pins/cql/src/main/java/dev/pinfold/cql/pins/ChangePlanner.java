@@ -33,9 +33,8 @@ import org.jspecify.annotations.Nullable;
 /// Safe for use by many threads.
 final class ChangePlanner {
 
-  /// Maximum size of a pin, or of a request on it. The class labels of its requests do not count,
-  /// or
-  /// they could block its repairs. They add up to 1.5 MB.
+  /// Maximum size of a pin's row, or of a request on it. The labels of the pin's requests do not
+  /// count, because they could block its repairs. Without pages, they add up to 1.5 MB.
   private static final int BYTES_MAX = 1 << 20;
 
   private final PrimaryRowReader truth;

@@ -1,5 +1,7 @@
 package dev.pinfold.cql.pins;
 
+import com.datastax.oss.driver.api.core.cql.BatchStatement;
+import com.datastax.oss.driver.api.core.cql.DefaultBatchType;
 import com.datastax.oss.driver.api.core.cql.Row;
 import com.datastax.oss.driver.api.core.cql.Statement;
 import dev.pinfold.base.ErrorCodes;
@@ -16,6 +18,7 @@ import dev.pinfold.cql.pins.lists.ListDelta;
 import dev.pinfold.cql.pins.lists.Lists;
 import dev.pinfold.cql.pins.lists.PlacementIndex;
 import dev.pinfold.cql.pins.rows.Columns;
+import dev.pinfold.cql.pins.rows.PageRows;
 import dev.pinfold.cql.pins.rows.PinRows;
 import dev.pinfold.cql.pins.rows.PinRows.RowKey;
 import dev.pinfold.cql.pins.rows.PinScanner;
@@ -34,6 +37,7 @@ import dev.pinfold.model.PinIntent;
 import dev.pinfold.model.PinRequest;
 import dev.pinfold.model.PinStatus;
 import dev.pinfold.model.RequestId;
+import dev.pinfold.model.RequestPage;
 import dev.pinfold.model.RequestRef;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -58,6 +62,8 @@ import org.jspecify.annotations.Nullable;
 /// - A missing list entry is inserted with its change number as the timestamp, so a later deletion
 ///   still wins.
 /// - A pin in the wrong partition is moved ([Misplaced]).
+/// - A missing or damaged page of requests is rewritten if the cache or `pin_history` has it.
+///   Otherwise its pin cannot be checked, and the counts are not compared.
 /// - An orphaned request row is deleted if its pin is unchanged.
 /// - In a keyspace that predates the tag, priority or placement lists, the missing entries are
 ///   inserted, and a complete run marks those lists as complete. Without repair, they are not
@@ -209,6 +215,9 @@ public final class Check {
     /// Whether all requests were looked at.
     private boolean isWhole = true;
 
+    /// Whether all pins could be decoded.
+    private boolean isReadable = true;
+
     /// The number of the first change that a pin remembers.
     private long oldest = Long.MAX_VALUE;
 
@@ -227,14 +236,13 @@ public final class Check {
     }
 
     void scanLists(LongConsumer listed) {
-      lists.scan(
-          entry -> {
-            scanned.add(entry);
-            if (++listedEntries % ENTRIES_PER_PIN == 0) {
-              pace(1);
-              listed.accept(listedEntries);
-            }
-          });
+      lists.scan(entry -> {
+        scanned.add(entry);
+        if (++listedEntries % ENTRIES_PER_PIN == 0) {
+          pace(1);
+          listed.accept(listedEntries);
+        }
+      });
     }
 
     Report run(int first, IntConsumer done) {
@@ -243,17 +251,20 @@ public final class Check {
         part(part);
         done.accept(part);
       }
-      if (repair && first == 0 && isWhole) {
+      if (repair && first == 0 && isWhole && isReadable) {
         coverage.complete();
       }
-      if (repair && first == 0) {
+      if (repair && first == 0 && isReadable) {
         placementCoverage.complete();
         statistics.correct(sizes);
       }
       age();
       // The end of an idle feed also advances, so it cannot be compared.
       boolean counted =
-          first == 0 && feed.changes(before, 1).changes().isEmpty() && numbers.isQuiet();
+          first == 0
+              && isReadable
+              && feed.changes(before, 1).changes().isEmpty()
+              && numbers.isQuiet();
       if (counted) {
         for (String wrong : counts.compare(sums, repair, usageCoverage.isWhole())) {
           tell("wrong_counts", null, wrong, repair);
@@ -315,9 +326,10 @@ public final class Check {
       Row first = rows.getFirst();
       Cid cid = PinRows.cid(first);
       if (first.getByte("part") == PinRows.PIN) {
-        oldest = Math.min(oldest, PinRows.stored(cid, first).number());
+        oldest = Math.min(oldest, PinRows.number(first));
       }
-      boolean mended = repair && misplaced.move(rows);
+      Stored stored = decode(cid, first);
+      boolean mended = repair && stored != null && misplaced.move(stored, rows);
       if (mended) {
         moved++;
       }
@@ -333,9 +345,14 @@ public final class Check {
       // The pages of a scan may mix two changes of a pin, so each error is confirmed by isStill.
       for (List<Row> rows : batch) {
         Cid cid = PinRows.cid(rows.getFirst());
-        Stored stored = summed(cid, rows.getFirst());
+        Stored stored = decode(cid, rows.getFirst());
+        if (stored == null) {
+          continue;
+        }
         Pin pin = stored.pin();
         if (pin != null) {
+          count(pin, stored, rows.getFirst());
+          checkPages(pin, stored);
           there.put(cid, stored);
           if (!PlacementIndex.entriesOf(pin).stream().allMatch(scanned::contains)) {
             placed.add(stored);
@@ -383,18 +400,46 @@ public final class Check {
       }
     }
 
-    /// Decodes the first row of a pin, compares its checksum, and adds the pin to the counts.
-    private Stored summed(Cid cid, Row first) {
-      Stored stored =
-          first.getByte("part") == PinRows.PIN ? PinRows.stored(cid, first) : Stored.NOTHING;
-      Pin pin = stored.pin();
-      if (pin != null) {
-        pins++;
-        oldest = Math.min(oldest, stored.number());
-        CountDeltas.of(null, pin).addTo(sums);
-        sum(cid, first, stored.columns());
+    /// Decodes the first row of a CID. Reports a pin whose pages are lost, and returns null for it.
+    private @Nullable Stored decode(Cid cid, Row first) {
+      if (first.getByte("part") != PinRows.PIN) {
+        return Stored.NOTHING;
       }
-      return stored;
+      List<RequestPage> pages =
+          pinRows.pages().find(first.getInt("slot"), cid, PageRows.names(first));
+      if (pages == null) {
+        isReadable = false;
+        tell("page_missing", cid, "no copy of the page is left", false);
+        return null;
+      }
+      return PinRows.stored(cid, first, pages);
+    }
+
+    /// Adds a pin to the counts, and compares its checksum.
+    private void count(Pin pin, Stored stored, Row row) {
+      pins++;
+      oldest = Math.min(oldest, stored.number());
+      CountDeltas.of(null, pin).addTo(sums);
+      sum(pin.cid(), row, stored.columns());
+    }
+
+    /// Finds the pages that were decoded from the cache or `pin_history`, and that the pin's
+    /// partition lacks.
+    private void checkPages(Pin pin, Stored stored) {
+      Cid cid = pin.cid();
+      for (RequestPage page : pinRows.pages().absent(slots.of(cid), cid, pin.requests().pages())) {
+        RowKey key = RowKey.page(page.name());
+        if (PageRows.decode(page.name(), cql.serial(pinRows.read(cid, List.of(key)))) == null
+            && isStill(stored, cid)) {
+          BatchStatement rewrite =
+              BatchStatement.newInstance(
+                  DefaultBatchType.UNLOGGED,
+                  pinRows.updatePin(cid, Map.of("version", stored.version()), stored.version(), 0),
+                  pinRows.update(cid, key, PageRows.columns(page), 0));
+          boolean mended = repair && cql.decide(rewrite) instanceof Decision.Applied;
+          tell("page_missing", cid, page.name(), mended);
+        }
+      }
     }
 
     private void pace(int more) {
@@ -482,7 +527,7 @@ public final class Check {
     /// Returns whether the pin is unchanged since.
     private boolean isStill(Stored stored, Cid cid) {
       Row row = cql.serial(pinRows.read(cid, List.of(RowKey.OF_PIN)));
-      return row != null && PinRows.stored(cid, row).number() == stored.number();
+      return row != null && PinRows.number(row) == stored.number();
     }
 
     private void orphans(Cid cid, Stored stored, List<Row> rows) {

@@ -14,7 +14,6 @@ import dev.pinfold.pins.rules.Change;
 import dev.pinfold.pins.rules.PinRules;
 import java.time.Instant;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -40,21 +39,21 @@ record CommandProposal(PinRules rules, Submission submission, @Nullable Actor ac
     }
     switch (command()) {
       case Command.Want want -> {
-        for (RequestRef ref : pin.requests()) {
-          if (ref.id().equals(want.id())
-              || (want.keyed() && ref.keyed() && ref.owner() == want.id().owner())) {
-            needs.add(ref.id());
-          }
+        if (Stored.ref(pin, want.id()) != null) {
+          needs.add(want.id());
+        }
+        RequestRef keyed = want.keyed() ? keyed(pin, want.id().owner()) : null;
+        if (keyed != null) {
+          needs.add(keyed.id());
         }
       }
       case Command.Release release -> {
-        for (RequestRef ref : pin.requests()) {
-          RequestId id = release.id();
-          if (id == null ? ref.keyed() && ref.owner() == release.owner() : ref.id().equals(id)) {
-            needs.add(ref.id());
-            if (ref.id().equals(pin.lead())) {
-              addLeadWithout(ref, pin, needs);
-            }
+        RequestId id = release.id();
+        RequestRef ref = id == null ? keyed(pin, release.owner()) : Stored.ref(pin, id);
+        if (ref != null) {
+          needs.add(ref.id());
+          if (ref.id().equals(pin.lead())) {
+            addLeadWithout(ref, pin, needs);
           }
         }
       }
@@ -70,10 +69,13 @@ record CommandProposal(PinRules rules, Submission submission, @Nullable Actor ac
     return needs;
   }
 
+  private static @Nullable RequestRef keyed(Pin pin, int owner) {
+    return pin.requests().ofOwner(owner).stream().filter(RequestRef::keyed).findAny().orElse(null);
+  }
+
   /// Adds the request that leads if one goes.
   private static void addLeadWithout(RequestRef gone, Pin pin, Set<RequestId> needs) {
-    List<RequestRef> others = pin.requests().stream().filter(other -> !other.equals(gone)).toList();
-    RequestId next = RequestRef.leading(others);
+    RequestId next = RequestRef.leading(pin.requests().without(gone.id()).kinds());
     if (next != null) {
       needs.add(next);
     }

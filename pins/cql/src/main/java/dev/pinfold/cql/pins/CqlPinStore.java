@@ -175,7 +175,7 @@ public final class CqlPinStore implements MovablePinStore {
             registry);
     this.forgetting = new RetentionCleaner(cql, claimed, rows, truth, events, lists, numbers);
 
-    this.scans = new Scans(cql, slots, numbers, writers, history);
+    this.scans = new Scans(cql, slots, numbers, writers, rows, history);
     this.check =
         new Check(
             cql,
@@ -341,7 +341,7 @@ public final class CqlPinStore implements MovablePinStore {
   public void install(List<PinImage> images) {
     List<Attempt> attempts = new ArrayList<>(images.size());
     for (PinImage image : images) {
-      attempts.add(new Attempt(new Installed(image), null));
+      attempts.add(new Attempt(new Installed(image, isUpgraded()), null));
     }
     Rounds.checkSize(attempts.size(), "pins");
     Rounds.apply(attempts, attempt -> attempt.cid, ROUND_MAX, writing::apply)

@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
 /// leading request, and [ChangeHistory] needs all of them.
 ///
 /// A version never changes, so its row is also correct if the change that wrote it was aborted. The
-/// rows expire, and are in the partitions `$request/ID` of the table `registry`, newest first.
-/// For a pin with many requests, `$edits/CID/NUMBER` lists those that a change may have edited.
+/// rows expire, and are in the partitions `$request/ID` of the table `registry`, newest first. For
+/// a pin with many requests, `$edits/CID/NUMBER` lists those that a change may have edited.
 ///
 /// Thread-safe.
 record FormerRequests(Cql cql) {
@@ -65,12 +65,14 @@ record FormerRequests(Cql cql) {
     List<Statement<?>> puts = new ArrayList<>(writes.puts());
     for (PinRequest request : former) {
       if (request != null) {
+        // The rules remove a block size without reading it, so its first version is unknown.
+        long since = request.id().isBlockSize() ? 0 : request.version();
         puts.add(
             cql.prepare(RegistryLog.INSERT)
                 .bind(
                     partition(request.id()),
                     (short) 0,
-                    key(request.version()),
+                    key(since),
                     ByteBuffer.wrap(StateJson.write(request)),
                     number,
                     RegistryLog.KEPT_SECONDS));

@@ -1,5 +1,6 @@
 package dev.pinfold.cql.pins;
 
+import dev.pinfold.cql.pins.rows.PageRows;
 import dev.pinfold.cql.pins.rows.Stored;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
@@ -20,7 +21,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// A proposal that imports a pin from another store, unless the existing pin is at least as new.
-record Installed(PinImage image) implements Proposal {
+///
+/// @param upgraded whether the pin may have pages
+record Installed(PinImage image, boolean upgraded) implements Proposal {
 
   @Override
   public Cid cid() {
@@ -49,7 +52,8 @@ record Installed(PinImage image) implements Proposal {
       Instant now,
       long version) {
     Pin before = stored.pin();
-    Pin after = image.pin();
+    Pin imported = image.pin();
+    Pin after = imported == null ? null : PageRows.arranged(imported, upgraded);
     Outcome done = new Outcome.Done(after, null, false);
     boolean stays =
         before == null

@@ -5,6 +5,7 @@ import com.github.benmanes.caffeine.cache.Caffeine;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.pinfold.cql.pins.rows.Stored;
 import dev.pinfold.model.Cid;
+import dev.pinfold.model.Pin;
 import org.jspecify.annotations.Nullable;
 
 /// A cache of the pins that this node changed last, which saves the read before the next change.
@@ -24,13 +25,16 @@ final class KnownPins {
   /// Approximate memory of the cache.
   private static final long BYTES_MAX = 64L << 20;
 
-  /// Larger pins are not cached.
+  /// Pins with a larger row are not cached.
   private static final int PIN_BYTES_MAX = 64 << 10;
 
   /// Fixed overhead of an object, on top of its encoded size.
   private static final int PIN_BYTES = 512;
 
   private static final int TIMES_ENCODED = 3;
+
+  /// The memory of a request in a page, which the encoded size of its pin omits.
+  private static final int PAGED_REQUEST_BYTES = 128;
 
   /// Number of recent results in the hit rate.
   private static final int REMEMBERED = 64;
@@ -103,10 +107,16 @@ final class KnownPins {
     // A number is given out once, so it identifies one state of the pin. The version of a pin
     // imported from another store was given out there.
     if (after.version() == after.number() && bytes <= PIN_BYTES_MAX) {
-      pins.put(cid, new Known(after, (int) bytes));
+      pins.put(cid, new Known(after, (int) bytes + pagedBytes(after.pin())));
     } else {
       pins.invalidate(cid);
     }
+  }
+
+  private static int pagedBytes(@Nullable Pin pin) {
+    return pin == null
+        ? 0
+        : PAGED_REQUEST_BYTES * (pin.requests().size() - pin.requests().inline().size());
   }
 
   /// Records a change that was not applied, or has an unknown outcome.

@@ -55,14 +55,15 @@ final class Misplaced {
 
   /// Moves a pin.
   ///
+  /// @param stored the decoded pin
   /// @param rows all that its partition has of it
   /// @return false if it lacks requests, and stays
-  boolean move(List<Row> rows) {
+  boolean move(Stored stored, List<Row> rows) {
     Cid cid = PinRows.cid(rows.getFirst());
     int slot = rows.getFirst().getInt("slot");
-    Pin pin = stored(cid, rows).pin();
+    Pin pin = stored.pin();
     if (pin != null) {
-      List<PinRequest> requests = requests(pin, rows);
+      List<PinRequest> requests = requests(pin, stored.lead(), rows);
       if (requests == null) {
         return false;
       }
@@ -82,18 +83,10 @@ final class Misplaced {
     return true;
   }
 
-  private static Stored stored(Cid cid, List<Row> rows) {
-    return rows.stream()
-        .filter(row -> row.getByte("part") == PinRows.PIN)
-        .findFirst()
-        .map(row -> PinRows.stored(cid, row))
-        .orElse(Stored.NOTHING);
-  }
-
   /// The requests of a pin, in their order; null if one is missing.
-  private static @Nullable List<PinRequest> requests(Pin pin, List<Row> rows) {
+  private static @Nullable List<PinRequest> requests(
+      Pin pin, @Nullable PinRequest lead, List<Row> rows) {
     Map<RequestId, PinRequest> found = new HashMap<>();
-    PinRequest lead = stored(pin.cid(), rows).lead();
     if (lead != null) {
       found.put(lead.id(), lead);
     }
@@ -120,11 +113,8 @@ final class Misplaced {
     Allocator allocator = Allocator.fixed(from.allocations(), List.copyOf(peers));
     for (PinRequest request : requests) {
       boolean again =
-          there.requests().stream()
-              .anyMatch(
-                  ref ->
-                      ref.id().equals(request.id())
-                          || (ref.keyed() && request.keyed() && ref.owner() == request.owner()));
+          there.requests().ofOwner(request.owner()).stream()
+              .anyMatch(ref -> ref.id().equals(request.id()) || (ref.keyed() && request.keyed()));
       if (!again) {
         store
             .apply(

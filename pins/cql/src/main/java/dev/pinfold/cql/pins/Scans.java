@@ -38,10 +38,12 @@ final class Scans {
   private final Slots slots;
   private final Numbers numbers;
   private final Writers writers;
+  private final PinRows pinRows;
   private final History history;
   private final PinScanner scanner;
 
-  Scans(Cql cql, Slots slots, Numbers numbers, Writers writers, History history) {
+  Scans(Cql cql, Slots slots, Numbers numbers, Writers writers, PinRows pinRows, History history) {
+    this.pinRows = pinRows;
     this.slots = slots;
     this.numbers = numbers;
     this.writers = writers;
@@ -123,8 +125,7 @@ final class Scans {
       for (List<Row> rows = cursor.next(); rows != null; rows = cursor.next()) {
         Row row = rows.getFirst();
         Cid cid = PinRows.cid(row);
-        Stored stored = PinRows.stored(cid, row);
-        Pin pin = stored.number() <= moment ? stored.pin() : then(cid);
+        Pin pin = PinRows.number(row) <= moment ? pinRows.stored(cid, row).pin() : then(cid);
         if (pin != null) {
           return pin;
         }

@@ -65,9 +65,10 @@ class CapacityPlanTest {
   void history_pinOfManyRequests_takesDiskButNoLargePartition() {
     TableLoad quiet = table(plan(Demands.of(1e6).changing(10, 0, 0, 2)), "pin_history");
     CapacityPlan busy = plan(Demands.of(1e6).changing(10, 0, 0, 2).busiest(10_000));
-    // Before the n-th request there were n - 1 of 54 bytes, which compress to half.
-    assertEquals(
-        quiet.diskBytes() + 27.0 * 9_999 * 5_000, table(busy, "pin_history").diskBytes(), 1);
+    // A former state has 32 references of 54 bytes, and on average the names of the pages of
+    // 4,999.5 requests. It compresses to half.
+    double state = (32 * 54 + 4_999.5 / 64 * 12) / 2;
+    assertEquals(quiet.diskBytes() + 10_000 * state, table(busy, "pin_history").diskBytes(), 1);
     assertEquals(Set.of(), beyond(busy, Severity.BROKEN));
   }
 

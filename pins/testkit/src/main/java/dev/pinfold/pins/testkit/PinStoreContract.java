@@ -115,6 +115,13 @@ public abstract class PinStoreContract {
   }
 
   @Nested
+  class PopularCid extends PopularCidContract {
+    PopularCid() {
+      super(PinStoreContract.this);
+    }
+  }
+
+  @Nested
   class StoredBytes extends UsageContract {
     StoredBytes() {
       super(PinStoreContract.this);

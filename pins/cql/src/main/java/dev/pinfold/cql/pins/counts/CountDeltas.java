@@ -2,8 +2,10 @@ package dev.pinfold.cql.pins.counts;
 
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinDigests;
+import dev.pinfold.model.PinStatus;
 import dev.pinfold.model.Placement;
-import dev.pinfold.model.RequestRef;
+import dev.pinfold.model.RequestChange;
+import dev.pinfold.model.RequestId;
 import dev.pinfold.pins.usage.PeerBytes;
 import dev.pinfold.pins.usage.Usage;
 import dev.pinfold.pins.usage.UsageChange;
@@ -52,17 +54,20 @@ public final class CountDeltas {
       Map<CountSubject, long[]> deltas) {
     add(deltas, CountSubject.BYTES, 0, Usage.storedBytes(after) - Usage.storedBytes(before));
     Usage.counterDifferences(before, after)
-        .forEach(
-            (owner, usage) -> {
-              deltas.put(CountSubject.usage(owner), new long[] {usage.pins(), usage.bytes()});
-              if (at != null) {
-                deltas.put(
-                    CountSubject.usage(owner, UsageChange.dayOf(at)),
-                    UsageChange.of(usage, at).values());
-              }
-            });
+        .forEach((owner, usage) -> {
+          deltas.put(CountSubject.usage(owner), new long[] {usage.pins(), usage.bytes()});
+          if (at != null) {
+            deltas.put(
+                CountSubject.usage(owner, UsageChange.dayOf(at)),
+                UsageChange.of(usage, at).values());
+          }
+        });
     count(deltas, before, -1);
     count(deltas, after, 1);
+    for (RequestChange change : RequestChange.between(before, after)) {
+      count(deltas, change.id(), change.had(), -1);
+      count(deltas, change.id(), change.has(), 1);
+    }
     deltas.values().removeIf(values -> Arrays.stream(values).allMatch(value -> value == 0));
     return new CountDeltas(deltas);
   }
@@ -101,8 +106,12 @@ public final class CountDeltas {
       add(deltas, CountSubject.PLACEMENTS, status, by);
       add(deltas, CountSubject.peer(entry.getKey()), status, by);
     }
-    for (RequestRef request : pin.requests()) {
-      add(deltas, CountSubject.owner(request.owner()), pin.statusOf(request).number(), by);
+  }
+
+  private static void count(
+      Map<CountSubject, long[]> deltas, RequestId id, @Nullable PinStatus status, long by) {
+    if (status != null) {
+      add(deltas, CountSubject.owner(id.owner()), status.number(), by);
     }
   }
 

@@ -6,9 +6,10 @@ import dev.pinfold.cql.session.Cql;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinIntent;
 import dev.pinfold.model.PinRequest;
+import dev.pinfold.model.PinStatus;
 import dev.pinfold.model.PlacementStatus;
+import dev.pinfold.model.RequestChange;
 import dev.pinfold.model.RequestId;
-import dev.pinfold.model.RequestRef;
 import dev.pinfold.pins.PinStore.PinPage;
 import dev.pinfold.pins.PinStore.RequestPage;
 import dev.pinfold.pins.PinStore.Tally;
@@ -23,6 +24,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -48,7 +50,7 @@ public final class Lists implements AutoCloseable {
 
   /// @param clock of rules and due times
   /// @param settled low watermark of all writers: every change below it is decided, and its entries
-  ///     are durable
+  ///   are durable
   /// @param isWhole whether the lists by tag and priority have all requests
   public Lists(
       Cql cql, EntryValidator witness, Clock clock, LongSupplier settled, BooleanSupplier isWhole) {
@@ -99,21 +101,30 @@ public final class Lists implements AutoCloseable {
       Entries.of(request, has);
       whole.add(request.id());
     }
-    add(before, whole, had);
-    add(after, whole, has);
+    List<RequestChange> others =
+        RequestChange.between(before, after).stream()
+            .filter(change -> !whole.contains(change.id()))
+            .toList();
+    add(before, others, RequestChange::had, had);
+    add(after, others, RequestChange::has, has);
     Set<Entry> deleted = new HashSet<>(had);
     deleted.removeAll(has);
     has.removeAll(had);
     return new ListDelta(has, deleted);
   }
 
-  /// Adds the entries of a pin, and the status entries of its otherwise unchanged requests.
-  private static void add(@Nullable Pin pin, Set<RequestId> others, Set<Entry> entries) {
+  /// Adds the entries of a pin, and the status entries of requests whose options are unchanged.
+  private static void add(
+      @Nullable Pin pin,
+      List<RequestChange> changes,
+      Function<RequestChange, @Nullable PinStatus> statusOf,
+      Set<Entry> entries) {
     if (pin != null) {
       Entries.of(pin, entries);
-      for (RequestRef ref : pin.requests()) {
-        if (!others.contains(ref.id())) {
-          entries.add(Entries.status(ref.id(), pin.statusOf(ref), pin.cid()));
+      for (RequestChange change : changes) {
+        PinStatus status = statusOf.apply(change);
+        if (status != null) {
+          entries.add(Entries.status(change.id(), status, pin.cid()));
         }
       }
     }

@@ -353,11 +353,9 @@ final class RequestLists {
       TreeMap<RequestId, Cid> own = new TreeMap<>(Collections.reverseOrder());
       for (Found of : witness.look(Collections.nCopies(cids.size(), null), cids)) {
         if (of.pin() != null) {
-          for (RequestRef ref : of.pin().requests()) {
+          for (RequestRef ref : of.pin().requests().ofOwner(query.owner())) {
             Place place = Entries.place(ref.id());
-            if (ref.owner() == query.owner()
-                && place.compareTo(from) >= 0
-                && place.compareTo(to) < 0) {
+            if (place.compareTo(from) >= 0 && place.compareTo(to) < 0) {
               own.put(ref.id(), of.pin().cid());
             }
           }

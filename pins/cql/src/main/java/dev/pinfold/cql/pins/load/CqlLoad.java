@@ -76,7 +76,9 @@ public final class CqlLoad implements BulkLoad {
     this.work = work;
     this.state = state;
     this.codec = new RowCodec(target.cql(), state.statements);
-    this.records = new PinRecords(target.rows(), target.events(), codec, state.number);
+    this.records =
+        new PinRecords(
+            target.rows(), target.events(), codec, state.number, target.writers().isUpgraded());
     this.rank = new AtomicLong(state.rank);
     this.added = new AtomicLong(state.total);
     this.input = state.stage == Stage.READING ? work.sorter(PINS, state) : null;
@@ -359,9 +361,8 @@ public final class CqlLoad implements BulkLoad {
     @Override
     void end() throws IOException {
       sink.flush();
-      counts.forEach(
-          (subject, values) ->
-              Counts.loaded(target.cql(), subject, values, state.number).forEach(groups::add));
+      counts.forEach((subject, values) ->
+          Counts.loaded(target.cql(), subject, values, state.number).forEach(groups::add));
       target.statistics().correct(sizes);
       state.pins = pinCount;
       state.groups = groups.finish();

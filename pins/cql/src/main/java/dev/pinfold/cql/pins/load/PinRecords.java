@@ -4,6 +4,7 @@ import com.datastax.oss.driver.api.core.cql.BoundStatement;
 import dev.pinfold.base.sort.SortRecord;
 import dev.pinfold.cql.pins.changes.Events;
 import dev.pinfold.cql.pins.rows.Columns;
+import dev.pinfold.cql.pins.rows.PageRows;
 import dev.pinfold.cql.pins.rows.PinRows;
 import dev.pinfold.cql.pins.rows.PinRows.RowKey;
 import dev.pinfold.cql.pins.rows.Stored;
@@ -11,6 +12,7 @@ import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinRequest;
 import dev.pinfold.model.RequestId;
+import dev.pinfold.model.RequestPage;
 import dev.pinfold.pins.PinImage;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -22,16 +24,18 @@ import java.util.Objects;
 ///
 /// ```
 /// key    partition cid rank:8
-/// value  length:4, the rows of `pins`, the rows of `pin_events`
+/// value  length:4, the rows of `pins` (pin, pages, requests), the rows of `pin_events`
 /// ```
-record PinRecords(PinRows rows, Events events, RowCodec codec, long number) {
+///
+/// @param upgraded whether pins may have pages
+record PinRecords(PinRows rows, Events events, RowCodec codec, long number, boolean upgraded) {
 
   /// The length of an encoded partition of `pins`.
   private static final int PARTITION_BYTES = 1 + Long.BYTES + Integer.BYTES;
 
   /// A decoded record.
   ///
-  /// @param rows the encoded rows of `pins`
+  /// @param rows the encoded rows of the primary data
   @SuppressWarnings("ArrayRecordComponent") // Never compared.
   record Decoded(
       Pin pin,
@@ -41,12 +45,16 @@ record PinRecords(PinRows rows, Events events, RowCodec codec, long number) {
       List<BoundStatement> events) {}
 
   SortRecord encode(PinImage image, long rank) {
-    Pin pin = image.pin();
-    if (pin == null) {
+    Pin imported = image.pin();
+    if (imported == null) {
       throw new IllegalArgumentException("a bulk load cannot remove a pin: " + image.cid());
     }
+    Pin pin = PageRows.arranged(imported, upgraded);
     Cid cid = pin.cid();
     List<BoundStatement> primary = new ArrayList<>();
+    for (RequestPage page : pin.requests().pages()) {
+      primary.add(rows.load(cid, RowKey.page(page.name()), PageRows.columns(page), number));
+    }
     long leadVersion = 0;
     for (PinRequest request : image.requests()) {
       if (request.id().equals(pin.lead())) {
@@ -84,14 +92,18 @@ record PinRecords(PinRows rows, Events events, RowCodec codec, long number) {
     byte[] encoded = Arrays.copyOfRange(value, Integer.BYTES, end);
     List<BoundStatement> primary = codec.values(encoded);
     Cid cid = PinRows.cid(primary.getFirst());
-    Stored stored = PinRows.stored(cid, primary.getFirst());
+    List<RequestPage> pages = new ArrayList<>();
+    for (String name : PageRows.names(primary.getFirst())) {
+      pages.add(Objects.requireNonNull(PageRows.decode(name, primary.get(1 + pages.size()))));
+    }
+    Stored stored = PinRows.stored(cid, primary.getFirst(), pages);
     Pin pin = Objects.requireNonNull(stored.pin());
     List<PinRequest> requests = new ArrayList<>();
     PinRequest lead = stored.lead();
     if (lead != null) {
       requests.add(lead);
     }
-    for (BoundStatement row : primary.subList(1, primary.size())) {
+    for (BoundStatement row : primary.subList(1 + pages.size(), primary.size())) {
       RequestId id = PinRows.id(Objects.requireNonNull(row.getByteBuffer("row_key")));
       requests.add(PinRows.request(id, cid, row, pin.statusOf(id)));
     }

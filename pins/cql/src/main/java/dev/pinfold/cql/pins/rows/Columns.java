@@ -12,6 +12,7 @@ import dev.pinfold.model.PlacementNotes;
 import dev.pinfold.model.Priority;
 import dev.pinfold.model.RequestId;
 import dev.pinfold.model.RequestRef;
+import dev.pinfold.model.Requests;
 import dev.pinfold.pins.state.EvidenceNote;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -31,6 +32,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
@@ -83,6 +85,12 @@ public final class Columns {
   /// The start of the last entry of `user_allocations` in a pin with a root size.
   private static final String ROOT_SIZE = PlacementNotes.STORE_PREFIX + "root-size ";
 
+  private static final Pattern ROOT_SIZE_ENTRY = Pattern.compile(ROOT_SIZE + "[1-9]\\d{0,6}");
+
+  /// The column with the [names of a pin's pages][PageRows#names]. It has the hash of an operation
+  /// only in outcomes, which have `op_at` and no pages.
+  static final String PAGE_NAMES = "op_hash";
+
   private Columns() {}
 
   /// Columns of a pin. Requests and placements stay objects of the model.
@@ -100,8 +108,12 @@ public final class Columns {
       columns.put("keyed", isKeyed(pin, lead));
       columns.put("lead_version", leadVersion);
     }
-    if (!pin.requests().isEmpty()) {
-      columns.put("requests", List.copyOf(pin.requests()));
+    Requests requests = pin.requests();
+    if (!requests.inline().isEmpty()) {
+      columns.put("requests", requests.inline());
+    }
+    if (!requests.pages().isEmpty()) {
+      columns.put(PAGE_NAMES, PageRows.keys(requests.pages()));
     }
     if (!pin.allocations().isEmpty()) {
       columns.put("allocations", pin.allocations());
@@ -119,7 +131,7 @@ public final class Columns {
   }
 
   private static PinSpec storedSpec(Pin pin) {
-    PinSpec spec = PlacementNotes.storedSpec(pin, pin.requests());
+    PinSpec spec = PlacementNotes.storedSpec(pin, pin.requests().inline());
     return pin.rootSize() == 0
         ? spec
         : spec.toBuilder()
@@ -133,7 +145,7 @@ public final class Columns {
   /// Completes a pin whose spec is that of its row.
   static Pin fromStored(Pin stored) {
     List<String> entries = stored.spec().userAllocations();
-    if (entries.isEmpty() || !entries.getLast().startsWith(ROOT_SIZE)) {
+    if (entries.isEmpty() || !ROOT_SIZE_ENTRY.matcher(entries.getLast()).matches()) {
       return PlacementNotes.fromStored(stored);
     }
     PinSpec spec =

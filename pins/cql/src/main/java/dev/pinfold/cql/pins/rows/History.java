@@ -6,7 +6,10 @@ import com.datastax.oss.driver.api.core.cql.Row;
 import dev.pinfold.cql.pins.rows.PinRows.RowKey;
 import dev.pinfold.cql.session.Cql;
 import dev.pinfold.model.Cid;
+import dev.pinfold.model.Pin;
+import dev.pinfold.model.RequestPage;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -54,8 +57,15 @@ public final class History {
                 + " AND key > ? LIMIT 1");
   }
 
-  /// Returns the write of the state before a change, which must be durable before the decision.
-  public BoundStatement write(int writer, long number, Stored before) {
+  /// Returns the writes that keep the state before a change, including the pages that the change
+  /// replaces. They must be durable before the decision.
+  public List<BoundStatement> writes(int writer, long number, Stored before, @Nullable Pin after) {
+    List<BoundStatement> writes = new ArrayList<>(rows.pages().retire(before.pin(), after, number));
+    writes.add(write(writer, number, before));
+    return writes;
+  }
+
+  private BoundStatement write(int writer, long number, Stored before) {
     return rows.setAll(cql.prepare(WRITE).boundStatementBuilder(), before.columns())
         .setInt("writer", writer)
         .setLong("bucket", number >> BUCKET_BITS)
@@ -64,7 +74,7 @@ public final class History {
         .build();
   }
 
-  /// Returns the columns of a marker that refers to a writer's [#write].
+  /// Returns the columns of a marker that refers to a writer's [#writes].
   public static Map<String, Object> reference(int writer) {
     return Map.of("version", REFERENCE - writer);
   }
@@ -77,7 +87,12 @@ public final class History {
             ? marker
             : cql.one(
                 cql.prepare(READ).bind((int) (REFERENCE - version), number >> BUCKET_BITS, number));
-    return row == null ? null : PinRows.stored(cid, row);
+    if (row == null) {
+      return null;
+    }
+    // Retired pages expire at about the same time as the last state that names them.
+    List<RequestPage> pages = rows.pages().find(slots.of(cid), cid, PageRows.names(row));
+    return pages == null ? null : PinRows.stored(cid, row, pages);
   }
 
   private static long number(Row marker) {
@@ -117,7 +132,7 @@ public final class History {
   /// The present state of a pin, after settling changes in progress.
   public Stored now(Cid cid) {
     Row row = cql.serial(rows.read(cid, List.of(RowKey.OF_PIN)));
-    return row == null ? Stored.NOTHING : PinRows.stored(cid, row);
+    return row == null ? Stored.NOTHING : rows.stored(cid, row);
   }
 
   private static ByteBuffer key(long number) {

@@ -3,6 +3,7 @@ package dev.pinfold.cql.pins.rows;
 import com.datastax.oss.driver.api.core.cql.BoundStatement;
 import com.datastax.oss.driver.api.core.cql.BoundStatementBuilder;
 import com.datastax.oss.driver.api.core.cql.PreparedStatement;
+import com.datastax.oss.driver.api.core.cql.Row;
 import com.datastax.oss.driver.api.core.data.GettableByName;
 import com.datastax.oss.driver.api.core.data.TupleValue;
 import com.datastax.oss.driver.api.core.data.UdtValue;
@@ -11,6 +12,7 @@ import com.datastax.oss.driver.api.core.type.ListType;
 import com.datastax.oss.driver.api.core.type.MapType;
 import com.datastax.oss.driver.api.core.type.TupleType;
 import com.datastax.oss.driver.api.core.type.UserDefinedType;
+import dev.pinfold.base.ProblemException;
 import dev.pinfold.cql.session.Cql;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
@@ -19,7 +21,10 @@ import dev.pinfold.model.PinStatus;
 import dev.pinfold.model.Placement;
 import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.model.RequestId;
+import dev.pinfold.model.RequestPage;
 import dev.pinfold.model.RequestRef;
+import dev.pinfold.model.Requests;
+import dev.pinfold.pins.RequestPageCache;
 import dev.pinfold.pins.state.EvidenceNote;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -38,8 +43,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Builds the statements for the table `pins`, and decodes its rows.
 ///
-/// Rows of the kinds [#PIN], [#REQUEST] and [#DONE_REQUEST] are written only with `UPDATE`, so such
-/// a row disappears when its last cell is deleted.
+/// Rows of the kinds [#PIN], [#REQUEST], [#DONE_REQUEST] and [#PAGE] are written only with
+/// `UPDATE`, so such a row disappears when its last cell is deleted.
 public final class PinRows {
 
   /// Parts; never reused.
@@ -49,6 +54,7 @@ public final class PinRows {
   static final byte BEFORE = 2;
   public static final byte DONE_PIN = 3;
   public static final byte DONE_REQUEST = 4;
+  public static final byte PAGE = 5;
 
   /// The version in a row of part 2 that marks an aborted change.
   public static final long VOID = -1;
@@ -102,6 +108,7 @@ public final class PinRows {
   private final TupleType rowType =
       DataTypes.tupleOf(DataTypes.BLOB, DataTypes.TINYINT, DataTypes.BLOB);
   private final Slots slots;
+  private final PageRows pages;
   private final Consumer<Cid> reads;
 
   public PinRows(Cql cql, Slots slots) {
@@ -120,10 +127,15 @@ public final class PinRows {
     this.deleteIfThere = cql.prepare(DELETE + " IF EXISTS");
     this.read = cql.prepare(READ);
     this.slots = slots;
+    this.pages = new PageRows(cql);
     MapType placements = (MapType) insert.getVariableDefinitions().get("placements").getType();
     this.placementType = (UserDefinedType) placements.getValueType();
     ListType refs = (ListType) insert.getVariableDefinitions().get("requests").getType();
     this.refType = (UserDefinedType) refs.getElementType();
+  }
+
+  public PageRows pages() {
+    return pages;
   }
 
   // ---- keys
@@ -135,6 +147,10 @@ public final class PinRows {
 
     public static RowKey request(RequestId id) {
       return new RowKey(REQUEST, Columns.bytes(id));
+    }
+
+    public static RowKey page(String name) {
+      return new RowKey(PAGE, PageRows.key(name));
     }
 
     public static RowKey before(long number) {
@@ -309,13 +325,31 @@ public final class PinRows {
 
   // ---- rows
 
-  /// Decodes the pin from a row of part 0, 2 or 3.
-  public static Stored stored(Cid cid, GettableByName row) {
+  /// Returns the number of the last change in a pin's row, without decoding the pin.
+  public static long number(GettableByName row) {
+    return row.getLong(row.isNull("number") ? "version" : "number");
+  }
+
+  /// Decodes the pin from a row of part 0 or 3 that includes its slot, and reads uncached pages.
+  ///
+  /// @throws ProblemException `storage_corrupt` if a page is missing or damaged
+  public Stored stored(Cid cid, Row row) {
+    List<RequestPage> found = pages.find(row.getInt("slot"), cid, PageRows.names(row));
+    if (found == null) {
+      throw new ProblemException(RequestPageCache.missing(cid));
+    }
+    return stored(cid, row, found);
+  }
+
+  /// Decodes a pin's row or former state.
+  ///
+  /// @param pages those that the row [names][PageRows#names], in order
+  public static Stored stored(Cid cid, GettableByName row, List<RequestPage> pages) {
     if (row.isNull("version")) {
       return Stored.NOTHING;
     }
     long version = row.getLong("version");
-    long number = row.isNull("number") ? version : row.getLong("number");
+    long number = number(row);
     if (row.getBoolean("gone")) {
       return new Stored(null, version, number, 0);
     }
@@ -332,13 +366,14 @@ public final class PinRows {
     }
     SortedMap<String, Placement> placements = new TreeMap<>();
     map(row, "placements", UdtValue.class).forEach((peer, udt) -> placements.put(peer, of(udt)));
+    Requests requests = Requests.of(pages, refs);
     Pin pin =
         new Pin(
             cid,
             Columns.spec(row),
             time(row, "created", "created_nanos"),
-            RequestRef.leading(refs),
-            refs,
+            RequestRef.leading(requests.kinds()),
+            requests,
             list(row, "allocations", String.class),
             placements,
             PinStatus.of(row.getByte("status")),

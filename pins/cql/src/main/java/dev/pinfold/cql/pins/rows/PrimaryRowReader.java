@@ -26,7 +26,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Reads pins from their own rows, the primary data. Only conditional writes change them.
 ///
-/// One statement reads all rows of a CID, so they are from the same change.
+/// One statement reads all rows of a CID, so they are from the same change. Pages of requests are
+/// immutable, and are read separately unless they are cached.
 ///
 /// Safe for use by many threads.
 public final class PrimaryRowReader implements EntryValidator {
@@ -48,7 +49,7 @@ public final class PrimaryRowReader implements EntryValidator {
 
   public @Nullable Pin pin(Cid cid) {
     Row row = cql.one(rows.read(cid, List.of(RowKey.OF_PIN)));
-    return row == null ? null : PinRows.stored(cid, row).pin();
+    return row == null ? null : rows.stored(cid, row).pin();
   }
 
   /// Pins in the order of `cids`, with null for missing ones.
@@ -175,14 +176,14 @@ public final class PrimaryRowReader implements EntryValidator {
     return parts;
   }
 
-  private static Seen seen(Cid cid, List<Row> rows) {
+  private Seen seen(Cid cid, List<Row> answer) {
     Stored stored = Stored.NOTHING;
     Row donePin = null;
     Row doneRequest = null;
     List<Row> requestRows = new ArrayList<>();
-    for (Row row : rows) {
+    for (Row row : answer) {
       switch (row.getByte("part")) {
-        case PinRows.PIN -> stored = PinRows.stored(cid, row);
+        case PinRows.PIN -> stored = rows.stored(cid, row);
         case PinRows.REQUEST -> requestRows.add(row);
         case PinRows.DONE_PIN -> donePin = row;
         case PinRows.DONE_REQUEST -> doneRequest = row;
@@ -200,7 +201,7 @@ public final class PrimaryRowReader implements EntryValidator {
     return new Seen(stored, requests, donePin == null ? null : first(cid, donePin, doneRequest));
   }
 
-  private static First first(Cid cid, Row pinRow, @Nullable Row requestRow) {
+  private First first(Cid cid, Row pinRow, @Nullable Row requestRow) {
     PinRequest request =
         requestRow == null
             ? null
@@ -212,6 +213,6 @@ public final class PrimaryRowReader implements EntryValidator {
     return new First(
         Objects.requireNonNull(pinRow.getByteBuffer("op_hash")),
         Objects.requireNonNull(pinRow.getInstant("op_at")),
-        new Outcome.Done(PinRows.stored(cid, pinRow).pin(), request, true));
+        new Outcome.Done(rows.stored(cid, pinRow).pin(), request, true));
   }
 }

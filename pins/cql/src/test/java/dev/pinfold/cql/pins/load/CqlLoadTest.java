@@ -76,6 +76,7 @@ class CqlLoadTest {
 
     try (CqlPinStore store = keyspace.open()) {
       assertHas(store, images);
+      assertEquals(2, store.pin(Samples.v1(59)).requests().pages().size());
       Invariants.check(store);
       assertTrue(store.usage().isComplete());
       // The feed lacks the loaded pins, so a follower from before the load must scan.

@@ -85,13 +85,14 @@ final class LoadFixture implements AutoCloseable {
     }
   }
 
-  /// Returns a pin with up to three requests, which together use every kind of list.
+  /// Returns a pin with up to three requests, which together use every kind of list. Pin 59 has
+  /// enough requests for pages.
   static PinImage image(int n) {
     Cid cid = Samples.v1(n);
     Pin pin = null;
     List<PinRequest> requests = new ArrayList<>();
     Change change = null;
-    for (int owner = 1; owner <= 1 + n % 3; owner++) {
+    for (int owner = 1; owner <= (n == 59 ? 100 : 1 + n % 3); owner++) {
       PinSpec.Builder spec = Samples.some(1, 2).toBuilder().name("pin-" + n + "-" + owner);
       spec.metadata(Map.of("kind", "k" + n % 4, "long", "x".repeat(n % 5 * 100)));
       if (n % 4 == 1) {
