@@ -42,14 +42,14 @@ record CommandProposal(PinRules rules, Submission submission, @Nullable Actor ac
         if (Stored.ref(pin, want.id()) != null) {
           needs.add(want.id());
         }
-        RequestRef keyed = want.keyed() ? keyed(pin, want.id().owner()) : null;
+        RequestRef keyed = want.keyed() ? pin.requests().keyed(want.id().owner()) : null;
         if (keyed != null) {
           needs.add(keyed.id());
         }
       }
       case Command.Release release -> {
         RequestId id = release.id();
-        RequestRef ref = id == null ? keyed(pin, release.owner()) : Stored.ref(pin, id);
+        RequestRef ref = id == null ? pin.requests().keyed(release.owner()) : Stored.ref(pin, id);
         if (ref != null) {
           needs.add(ref.id());
           if (ref.id().equals(pin.lead())) {
@@ -69,9 +69,7 @@ record CommandProposal(PinRules rules, Submission submission, @Nullable Actor ac
     return needs;
   }
 
-  private static @Nullable RequestRef keyed(Pin pin, int owner) {
-    return pin.requests().ofOwner(owner).stream().filter(RequestRef::keyed).findAny().orElse(null);
-  }
+  
 
   /// Adds the request that leads if one goes.
   private static void addLeadWithout(RequestRef gone, Pin pin, Set<RequestId> needs) {
