@@ -29,6 +29,7 @@ public abstract class ForwardingPinStore implements PinStore {
   protected abstract PinStore delegate();
 
   /// Runs a forwarded call. Override it to observe calls.
+  ///
   /// @param operation a stable name for the kind of call
   protected <T extends @Nullable Object> T call(String operation, Supplier<T> call) {
     return call.get();
@@ -164,7 +165,17 @@ public abstract class ForwardingPinStore implements PinStore {
     return call("changes", () -> delegate().changes(after, max));
   }
 
+  @Override
+  public RequestEvent.Page requestEvents(long after, int max) {
+    return call("changes", () -> delegate().requestEvents(after, max));
+  }
+
   // These calls are cheap and a metrics scrape makes them, so they bypass call().
+
+  @Override
+  public boolean continues(String earlier) {
+    return delegate().continues(earlier);
+  }
 
   @Override
   public String history() {

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// 1. An acknowledged change is durable and visible to every later read.
 /// 2. All data of one pin changes atomically: placements, requests, list entries, counts and the
-/// outcome of the operation.
+///    outcome of the operation.
 /// 3. A command with an [Operation] is applied once. Repeating it returns the first outcome.
 /// 4. A pin's version increases with every change, even if the pin is removed and created again.
 /// 5. The cost of a list is proportional to its result, not to the size of the store.
@@ -60,8 +60,7 @@ public interface PinStore extends AutoCloseable {
   /// version.
   ///
   /// @return outcomes that are all [Outcome.Done] or all [Outcome.Unknown]. The list is empty, and
-  ///     nothing has changed, if a command is rejected or repeated, or without
-  ///     [#hasTransactions]
+  ///   nothing has changed, if a command is rejected or repeated, or without [#hasTransactions]
   default List<Outcome> tryAtomically(List<Submission> batch) {
     return List.of();
   }
@@ -190,11 +189,10 @@ public interface PinStore extends AutoCloseable {
     PinPage all = unsettled(statuses, max, token);
     return new PinPage(
         all.pins().stream()
-            .filter(
-                pin -> {
-                  Placement placement = pin.placements().get(peer);
-                  return placement != null && statuses.contains(placement.status());
-                })
+            .filter(pin -> {
+              Placement placement = pin.placements().get(peer);
+              return placement != null && statuses.contains(placement.status());
+            })
             .toList(),
         all.next());
   }
@@ -233,8 +231,8 @@ public interface PinStore extends AutoCloseable {
   /// @param intent the kind of work
   List<Pin> work(String peer, PinIntent intent, Instant now, int max);
 
-  /// Returns the same work, but may return an earlier state of a pin for which `needed` is false.
-  /// A remote store then does not read the pins that the caller only counts.
+  /// Returns the same work, but may return an earlier state of a pin for which `needed` is false. A
+  /// remote store then does not read the pins that the caller only counts.
   default List<Pin> work(
       String peer, PinIntent intent, Instant now, int max, Predicate<Pin> needed) {
     return work(peer, intent, now, max);
@@ -278,6 +276,24 @@ public interface PinStore extends AutoCloseable {
   ///
   /// @param removed whether the pin is gone
   record PinChange(long number, Instant at, Cid cid, boolean removed) {}
+
+  /// Returns the events of the commands after number `after`, in commit order. The same position
+  /// always yields the same events. Installed and bulk-loaded pins have none.
+  ///
+  /// A store may omit the events of an owner who had no [webhook
+  /// record][dev.pinfold.pins.records.RecordKind#WEBHOOKS] at the time.
+  ///
+  /// @param max the limit after which no further change is read
+  /// @throws dev.pinfold.base.ProblemException `changes_gone`
+  default RequestEvent.Page requestEvents(long after, int max) {
+    throw new UnsupportedOperationException("this store has no request events");
+  }
+
+  /// Returns whether the feed continues that of a [#history], as it does after a physical restore.
+  /// A number of that history is then valid, unless the restore has discarded its change.
+  default boolean continues(String earlier) {
+    return earlier.equals(history());
+  }
 
   /// Names the store and its timeline. A restore starts a new one. Change numbers and page tokens
   /// are valid only under the same name.

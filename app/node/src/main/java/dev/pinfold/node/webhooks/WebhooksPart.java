@@ -61,6 +61,7 @@ public record WebhooksPart(@Nullable OtherServers members) implements Part {
         new Dispatcher(
             services,
             stores,
+            serving::lastSwitch,
             () -> serving.name().equals(StoreKind.CQL.word()),
             transport,
             keys,

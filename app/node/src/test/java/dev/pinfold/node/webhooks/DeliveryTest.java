@@ -2,6 +2,7 @@ package dev.pinfold.node.webhooks;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -26,6 +27,7 @@ import dev.pinfold.feeds.webhooks.Webhooks;
 import dev.pinfold.http.admin.Alert;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Multihash;
+import dev.pinfold.model.PinMode;
 import dev.pinfold.model.PinSpec;
 import dev.pinfold.model.RequestId;
 import dev.pinfold.node.config.NodeConfig;
@@ -37,6 +39,11 @@ import dev.pinfold.pins.MovablePinStore;
 import dev.pinfold.pins.ReadCache;
 import dev.pinfold.pins.documents.DocumentPinStore;
 import dev.pinfold.pins.documents.DocumentRegistry;
+import dev.pinfold.pins.move.Backend;
+import dev.pinfold.pins.move.Move;
+import dev.pinfold.pins.move.Mover;
+import dev.pinfold.pins.move.Phase;
+import dev.pinfold.pins.move.Serving;
 import dev.pinfold.pins.rules.OverQuota;
 import dev.pinfold.pins.rules.PinRules;
 import dev.pinfold.pins.rules.RetryPolicy;
@@ -59,6 +66,7 @@ import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -70,6 +78,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -94,6 +103,7 @@ class DeliveryTest {
       new CopyOnWriteArrayList<>(List.of(Network.parse("127.0.0.1")));
   private DocumentPinStore store;
   private volatile MovablePinStore active;
+  private Supplier<Serving.Switch> switches = () -> null;
   private Services services;
   private HttpTransport transport;
   private Webhooks webhooks;
@@ -127,6 +137,16 @@ class DeliveryTest {
 
   @BeforeEach
   void open() throws IOException {
+    transport = new HttpTransport(new AddressPolicy(allowed), Duration.ofMinutes(5));
+    openStore();
+    receiver = new Receiver();
+    alice = services.owners().ensure("alice");
+    Webhooks.WithSecret created = subscribe(alice, receiver);
+    hook = created.webhook();
+    secret = created.secret();
+  }
+
+  private void openStore() {
     NodeConfig config =
         NodeConfig.read(
             null,
@@ -145,15 +165,9 @@ class DeliveryTest {
             Duration.ofDays(1),
             clock,
             new SecureRandom());
-    transport = new HttpTransport(new AddressPolicy(allowed), Duration.ofMinutes(5));
     keys = new WebhookKeys(config, services.registry(), _ -> lacking);
     webhooks = new Webhooks(services, () -> active, transport, keys);
     services.quotaEvents().listen(webhooks::quotaExceeded);
-    receiver = new Receiver();
-    alice = services.owners().ensure("alice");
-    Webhooks.WithSecret created = subscribe(alice, receiver);
-    hook = created.webhook();
-    secret = created.secret();
   }
 
   @AfterEach
@@ -169,6 +183,7 @@ class DeliveryTest {
         new Dispatcher(
             services,
             () -> active,
+            switches,
             () -> false,
             transport,
             keys,
@@ -373,6 +388,97 @@ class DeliveryTest {
     assertEquals(List.of("pin.pinned", "pin.pinned"), collected());
   }
 
+  /// Waits until all earlier events are delivered, and returns those that the receiver got for a
+  /// request, in the order of their queue.
+  private List<Received> receivedFor(RequestId request) throws InterruptedException {
+    collected();
+    await(() -> count(State.PENDING) == 0);
+    List<String> order = log().stream().map(Message::id).toList();
+    return receiver.received.stream()
+        .filter(each -> each.json().at("/data/request_id").asText().equals(request.toString()))
+        .sorted(Comparator.comparingInt(each -> order.indexOf(each.id())))
+        .toList();
+  }
+
+  private List<String> typesFor(RequestId request) throws InterruptedException {
+    return receivedFor(request).stream().map(Received::type).toList();
+  }
+
+  @Test
+  void busyCid_withHundredsOfEventsBetweenTwoReads_missesNoRemoval() throws Exception {
+    List<String> removed = new ArrayList<>();
+    for (int i = 0; i < 300; i++) {
+      removed.add(want(alice, 1, 1, "a").toString());
+      release(alice, 1, false);
+    }
+    start(SOON);
+    assertEquals(300, collected().size());
+    await(() -> count(State.PENDING) == 0);
+    assertEquals(
+        removed.stream().sorted().toList(),
+        receiver.ofType("pin.removed").stream()
+            .map(each -> each.json().at("/data/request_id").asText())
+            .sorted()
+            .toList());
+  }
+
+  @Test
+  void statuses_thatHavePassedBeforeTheRead_areAllDeliveredWithTheirDetails() throws Exception {
+    RequestId id = want(alice, 1, 1, "a");
+    for (int i = 0; i < 2; i++) {
+      report(1, "a", Observation.FAILED);
+      store.apply(new Command.Recover(cid(1), null)).orThrow();
+    }
+    report(1, "a", Observation.PINNED);
+    release(alice, 1, false);
+    report(1, "a", Observation.UNPINNED);
+    start(SOON);
+    List<Received> got = receivedFor(id);
+    assertEquals(
+        List.of("pin.failed", "pin.failed", "pin.pinned", "pin.removed"),
+        got.stream().map(Received::type).toList());
+    assertEquals("no provider", got.get(0).json().at("/data/error").asText());
+    assertEquals("“ü” 1", got.get(2).json().at("/data/name").asText());
+  }
+
+  @Test
+  void sharedCid_withDifferentMinimums_sendsEachOwnerOnlyItsOwnStatus() throws Exception {
+    Owner bob = services.owners().ensure("bob");
+    try (Receiver other = new Receiver()) {
+      subscribe(bob, other);
+      start(SOON);
+      RequestId one = want(alice, 1, 1, "a", "b");
+      want(bob, 1, 2, "a", "b");
+      report(1, "a", Observation.PINNED);
+      assertEquals(List.of("pin.pinned"), typesFor(one));
+      report(1, "b", Observation.FAILED);
+      await(() -> !other.received.isEmpty());
+      release(bob, 1, false);
+      await(() -> !other.ofType("pin.removed").isEmpty());
+      assertEquals(List.of("pin.pinned"), typesFor(one));
+      assertEquals(
+          List.of("pin.failed", "pin.removed"),
+          other.received.stream().map(Received::type).toList());
+    }
+  }
+
+  @Test
+  void directRequest_besideAnotherOwnersRecursiveOne_isAnnouncedOnce() throws Exception {
+    start(SOON);
+    Cid dag = Cid.v0(cid(1).multihash());
+    RequestId direct = RequestId.of(clock.millis(), alice.number(), 0);
+    Owner bob = services.owners().ensure("bob");
+    for (RequestId id : List.of(direct, direct.of(bob.number()))) {
+      PinMode mode = id.equals(direct) ? PinMode.DIRECT : PinMode.RECURSIVE;
+      PinSpec spec = new PinSpec.Builder().mode(mode).replication(1, 1).build();
+      store.apply(new Command.Want(dag, id, true, spec, clock.instant(), on("a"), null)).orThrow();
+      clock.shift = clock.shift.plusSeconds(1);
+      long epoch = store.pin(dag).placements().get("a").epoch();
+      store.apply(new Command.Acknowledge(dag, "a", epoch, Observation.PINNED, "", 0)).orThrow();
+      assertEquals(List.of("pin.pinned"), typesFor(direct));
+    }
+  }
+
   @Test
   void aWebhookGetsOnlyTheChosenTypes() throws Exception {
     hook =
@@ -567,11 +673,12 @@ class DeliveryTest {
     WebhookKeys none = new WebhookKeys(elsewhere, services.registry(), _ -> lacking);
     DeliveryPolicy policy = new DeliveryPolicy(SOON, 1_000);
     try (Dispatcher keyless =
-        new Dispatcher(services, () -> active, () -> true, transport, none, policy)) {
+        new Dispatcher(services, () -> active, switches, () -> true, transport, none, policy)) {
       keyless.start();
       pin(alice, 1);
       await(() -> count(State.PENDING) == 1);
-      dispatcher = new Dispatcher(services, () -> active, () -> true, transport, keys, policy);
+      dispatcher =
+          new Dispatcher(services, () -> active, switches, () -> true, transport, keys, policy);
       dispatcher.start();
       await(() -> !receiver.received.isEmpty());
       verify(secret, receiver.received.getFirst());
@@ -684,16 +791,61 @@ class DeliveryTest {
     start(SOON);
     assertEquals(List.of(), collected());
     try (DocumentPinStore _ = store) {
-      store =
-          new DocumentPinStore(
-              Database.open(directory.resolve("other"), DatabaseOptions.DEFAULT),
-              new PinRules(RetryPolicy.DEFAULT),
-              clock);
+      Database other = Database.open(directory.resolve("other"), DatabaseOptions.DEFAULT);
+      store = new DocumentPinStore(other, new PinRules(RetryPolicy.DEFAULT), clock);
+      services
+          .registry()
+          .forEach("webhooks", (id, json) -> other.collection("webhooks").put(id, json));
       active = store;
       await(() -> receiver.ofType("webhook.events_missed").size() == 1);
       assertEquals(List.of("webhook.events_missed"), collected());
       stop();
     }
+  }
+
+  @Test
+  void migration_withUncollectedEventsInBothStores_deliversEachOnce() throws Exception {
+    RequestId old = pin(alice, 1);
+    start(SOON);
+    assertEquals(List.of("pin.pinned"), typesFor(old));
+    stop();
+    Database other = Database.open(directory.resolve("other"), DatabaseOptions.DEFAULT);
+    DocumentPinStore target = new DocumentPinStore(other, new PinRules(RetryPolicy.DEFAULT), clock);
+    Backend source = new Backend("source", store, services.registry());
+    try (DocumentPinStore _ = store;
+        Mover mover =
+            Mover.start(
+                source, name -> new Backend(name, target, new DocumentRegistry(other)), clock)) {
+      RequestId moved = pin(alice, 2);
+      mover.begin("target", 0);
+      await(() -> mover.status().state().phase() == Phase.READY);
+      mover.tell(Move::switchOver);
+      store = target;
+      active = target;
+      switches = mover.serving()::lastSwitch;
+      release(alice, 2, false);
+      start(SOON);
+      assertEquals(List.of("pin.pinned", "pin.removed"), typesFor(moved));
+      assertEquals(List.of("pin.pinned", "pin.pinned", "pin.removed"), collected());
+      stop();
+    }
+  }
+
+  @Test
+  void newTimeline_ofTheSameDatabase_isAnnouncedAndLosesNoEvent() throws Exception {
+    pin(alice, 1);
+    start(SOON);
+    assertEquals(List.of("pin.pinned"), collected());
+    stop();
+    release(alice, 1, false);
+    String before = store.history();
+    store.close();
+    Database.beginBranch(directory.resolve("pins"));
+    openStore();
+    want(alice, 2, 1, "a");
+    assertNotEquals(before, store.history());
+    start(SOON);
+    assertEquals(List.of("pin.pinned", "webhook.events_missed", "pin.removed"), collected());
   }
 
   @Test
@@ -706,10 +858,9 @@ class DeliveryTest {
     clock.shift = Duration.ofMinutes(1);
     services.departures().step();
     start(SOON);
-    await(
-        () ->
-            Stream.of("webhooks", "webhook-queues", "webhook-messages")
-                .allMatch(kind -> services.registry().list(kind, "", 1).isEmpty()));
+    await(() ->
+        Stream.of("webhooks", "webhook-queues", "webhook-messages")
+            .allMatch(kind -> services.registry().list(kind, "", 1).isEmpty()));
   }
 
   private void heartbeat(String id) {
@@ -722,23 +873,19 @@ class DeliveryTest {
   /// Advances the clock, with heartbeats of the `live` peers, until the log has `count` events of a
   /// type.
   private void advanceUntil(String type, int count, String... live) throws InterruptedException {
-    await(
-        () -> {
-          clock.shift = clock.shift.plusMillis(200);
-          List.of(live).forEach(this::heartbeat);
-          services.health().step();
-          return cidsOf(type).size() >= count;
-        });
+    await(() -> {
+      clock.shift = clock.shift.plusMillis(200);
+      List.of(live).forEach(this::heartbeat);
+      services.health().step();
+      return cidsOf(type).size() >= count;
+    });
   }
 
   private List<Integer> cidsOf(String type) {
     return log().stream()
         .filter(message -> message.type().equals(type))
-        .flatMap(
-            message ->
-                IntStream.range(0, 10)
-                    .filter(n -> message.body().contains(cid(n).toString()))
-                    .boxed())
+        .flatMap(message ->
+            IntStream.range(0, 10).filter(n -> message.body().contains(cid(n).toString())).boxed())
         .sorted()
         .toList();
   }
@@ -810,15 +957,15 @@ class DeliveryTest {
         new Dispatcher(
             services,
             () -> active,
+            switches,
             () -> false,
             transport,
             keys,
             new DeliveryPolicy(LATE, 100_000));
     dispatcher.start();
-    await(
-        () ->
-            webhooks.queue(hook).page(_ -> true, Long.MAX_VALUE, 1).messages().stream()
-                .anyMatch(message -> message.body().contains("too many pins")));
+    await(() ->
+        webhooks.queue(hook).page(_ -> true, Long.MAX_VALUE, 1).messages().stream()
+            .anyMatch(message -> message.body().contains("too many pins")));
     int stored = 0;
     for (byte[] json : services.registry().list("webhook-losses", "", 1_000).values()) {
       stored += new JsonMapper().readTree(json).path("cids").size();
@@ -840,11 +987,12 @@ class DeliveryTest {
     other.health().disable();
     DeliveryPolicy policy = new DeliveryPolicy(SOON, 1_000);
     try (Dispatcher standby =
-        new Dispatcher(other, () -> active, () -> true, transport, keys, policy)) {
+        new Dispatcher(other, () -> active, switches, () -> true, transport, keys, policy)) {
       standby.start();
       pin(alice, 1);
       await(() -> !receiver.received.isEmpty());
-      dispatcher = new Dispatcher(services, () -> active, () -> true, transport, keys, policy);
+      dispatcher =
+          new Dispatcher(services, () -> active, switches, () -> true, transport, keys, policy);
       dispatcher.start();
       advanceUntil("pin.unavailable", 1);
     }

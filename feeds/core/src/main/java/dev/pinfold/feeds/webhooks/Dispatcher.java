@@ -9,6 +9,7 @@ import dev.pinfold.feeds.webhooks.MessageQueue.Health;
 import dev.pinfold.feeds.webhooks.Subscriptions.Owned;
 import dev.pinfold.pins.MovablePinStore;
 import dev.pinfold.pins.Registry;
+import dev.pinfold.pins.move.Serving;
 import dev.pinfold.pins.records.RecordKind;
 import dev.pinfold.pins.records.RecordTable;
 import dev.pinfold.pins.service.Services;
@@ -48,6 +49,7 @@ public final class Dispatcher implements AutoCloseable {
   private final Sender.Shared shared;
   private final Subscriptions subscriptions;
   private final Supplier<MovablePinStore> stores;
+  private final Supplier<Serving.@Nullable Switch> switches;
   private final BooleanSupplier isShared;
   private final StatusLease<DispatcherStatus> lease;
   private final Clock clock;
@@ -73,26 +75,16 @@ public final class Dispatcher implements AutoCloseable {
   private long workedAt;
 
   /// @param stores supplies the active store
+  /// @param switches supplies the last switch of a store migration, or null
   /// @param isShared whether other servers may be active on the same store
   public Dispatcher(
       Services services,
       Supplier<MovablePinStore> stores,
+      Supplier<Serving.@Nullable Switch> switches,
       BooleanSupplier isShared,
       Transport transport,
       SecretCipher cipher,
       DeliveryPolicy policy) {
-    this(services, stores, isShared, transport, cipher, policy, StatusLease.Timing.of(LEASE));
-  }
-
-  /// Creates a dispatcher whose lease has the given timing.
-  public Dispatcher(
-      Services services,
-      Supplier<MovablePinStore> stores,
-      BooleanSupplier isShared,
-      Transport transport,
-      SecretCipher cipher,
-      DeliveryPolicy policy,
-      StatusLease.Timing timing) {
     Registry registry = services.registry();
     this.services = services;
     this.clock = services.clock();
@@ -109,6 +101,7 @@ public final class Dispatcher implements AutoCloseable {
             new Seldom(),
             clock);
     this.stores = stores;
+    this.switches = switches;
     this.isShared = isShared;
     this.lease =
         new StatusLease<>(
@@ -117,7 +110,7 @@ public final class Dispatcher implements AutoCloseable {
                 Objects.requireNonNull(
                     RecordKind.WEBHOOK_LEASE.update(registry, LEASE_ID, change::apply)),
             LEASES,
-            timing);
+            StatusLease.Timing.of(LEASE));
     this.workedAt = clock.millis();
     this.task = new PeriodicTask("webhooks", this::step, this::failed);
   }
@@ -159,7 +152,7 @@ public final class Dispatcher implements AutoCloseable {
     }
     EventCollector running = collector;
     if (running == null) {
-      running = new EventCollector(stores, shared.registry(), new Running(), clock);
+      running = new EventCollector(stores, switches, shared.registry(), new Running(), clock);
       collector = running;
       owned.values().forEach(this::startSenders);
     }
@@ -210,12 +203,11 @@ public final class Dispatcher implements AutoCloseable {
     if (overrun || clock.millis() >= reloadAt) {
       Map<Integer, Owned> all = subscriptions.all();
       owned.keySet().forEach(owner -> all.putIfAbsent(owner, Owned.NONE));
-      all.forEach(
-          (owner, stored) -> {
-            if (overrun || !stored.equals(owned.get(owner))) {
-              apply(owner, stored);
-            }
-          });
+      all.forEach((owner, stored) -> {
+        if (overrun || !stored.equals(owned.get(owner))) {
+          apply(owner, stored);
+        }
+      });
       reloadAt = clock.millis() + RELOAD.toMillis();
     }
     if (!overrun) {

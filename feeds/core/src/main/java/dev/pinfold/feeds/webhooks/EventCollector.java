@@ -1,38 +1,36 @@
 package dev.pinfold.feeds.webhooks;
 
 import com.github.benmanes.caffeine.cache.Caffeine;
+import dev.pinfold.base.ErrorCodes;
+import dev.pinfold.base.ProblemException;
 import dev.pinfold.feeds.webhooks.Webhook.Position;
+import dev.pinfold.model.Charges;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
-import dev.pinfold.model.PinRequest;
 import dev.pinfold.model.Placement;
-import dev.pinfold.model.RequestId;
+import dev.pinfold.model.RequestRef;
 import dev.pinfold.pins.MovablePinStore;
-import dev.pinfold.pins.PinEvent;
-import dev.pinfold.pins.PinImage;
+import dev.pinfold.pins.PinBatches;
 import dev.pinfold.pins.PinStore;
-import dev.pinfold.pins.PinStore.PinChange;
 import dev.pinfold.pins.Registry;
-import dev.pinfold.pins.background.FeedFollower;
-import dev.pinfold.pins.background.KeyRange;
+import dev.pinfold.pins.RequestEvent;
+import dev.pinfold.pins.background.Listing;
+import dev.pinfold.pins.background.Walk;
+import dev.pinfold.pins.move.Serving;
 import dev.pinfold.pins.records.RecordKind;
 import dev.pinfold.pins.records.RecordTable;
 import java.time.Clock;
-import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Reads the store's change log and appends the resulting events to the queues of webhooks. The
-/// position is saved after the events, so a crash repeats events and loses none.
+/// Reads the store's [RequestEvent]s and appends them to the queues of webhooks, in commit order.
+/// The position is saved after the events, so a crash repeats events and loses none.
 ///
 /// Used by one thread.
 final class EventCollector {
@@ -41,12 +39,11 @@ final class EventCollector {
   private static final RecordTable<Position> POSITIONS =
       RecordTable.of(RecordKind.WEBHOOK_STATE, Position.class);
 
+  private static final String MOVED = "the store was restored or migrated";
+
   private static final int PAGE = 1_000;
   private static final int CONCURRENCY = 16;
   private static final int REMEMBERED_MAX = 100_000;
-
-  /// How long before its commit an event may have been timestamped.
-  private static final Duration COMMIT_DELAY_MAX = Duration.ofMinutes(1);
 
   /// Without new events, the position is saved only after it has advanced this far. Saving it is
   /// itself a change of the embedded store.
@@ -67,29 +64,29 @@ final class EventCollector {
     void enqueue(Webhook webhook, List<Message> messages);
   }
 
-  private record Addressed(Webhook to, Message message) {}
-
-  /// The changes of one CID within a page.
-  private record Changed(Cid cid, Instant firstAt, long lastNumber) {}
-
   private final Supplier<MovablePinStore> stores;
+  private final Supplier<Serving.@Nullable Switch> switches;
   private final Registry registry;
   private final Recipients recipients;
   private final Clock clock;
 
-  /// The ids of queued messages. Later changes of a pin yield its recent events again.
+  /// The ids of queued messages. A page with a failing item is read again until that succeeds.
   private final Map<String, Boolean> queued =
       Caffeine.newBuilder().maximumSize(REMEMBERED_MAX).<String, Boolean>build().asMap();
 
   private Position saved;
   private boolean unsaved;
-  private boolean refreshed;
   private String timeline = "";
-  private @Nullable FeedFollower<Pin> follower;
+  private @Nullable Walk<RequestEvent> walk;
 
   EventCollector(
-      Supplier<MovablePinStore> stores, Registry registry, Recipients recipients, Clock clock) {
+      Supplier<MovablePinStore> stores,
+      Supplier<Serving.@Nullable Switch> switches,
+      Registry registry,
+      Recipients recipients,
+      Clock clock) {
     this.stores = stores;
+    this.switches = switches;
     this.registry = registry;
     this.recipients = recipients;
     this.clock = clock;
@@ -98,89 +95,129 @@ final class EventCollector {
 
   /// Processes one page of changes, and returns whether there may be more.
   boolean step() {
-    MovablePinStore store = stores.get();
+    PinStore active = stores.get();
+    Serving.Switch last = switches.get();
+    return last == null
+        ? collect(active)
+        : isAfter(last, saved) ? collect(last.next()) : finishSwitch(last);
+  }
+
+  private static boolean isAfter(Serving.Switch last, Position position) {
+    return position.number() >= last.number() && last.next().continues(position.history());
+  }
+
+  /// Collects the remaining events of the former store, and then moves to the active one.
+  private boolean finishSwitch(Serving.Switch last) {
+    recipients.refresh();
+    List<Webhook> older = recipients.all().filter(each -> !isAfter(last, each.since())).toList();
+    if (older.isEmpty() || !last.left().continues(saved.history())) {
+      announceGap(older.stream(), MOVED);
+    } else if (collect(last.left())) {
+      return true;
+    }
+    save(last.next().history(), last.number());
+    walk = null;
+    return true;
+  }
+
+  private boolean collect(PinStore store) {
     String history = store.history();
-    FeedFollower<Pin> feed = follower;
-    if (feed == null || !timeline.equals(history)) {
-      feed =
-          FeedFollower.withoutScan(
-              store, KeyRange.ALL, resume(store, history), this::skipGap, clock);
-      follower = feed;
+    Walk<RequestEvent> events = walk;
+    if (events == null || !timeline.equals(history)) {
+      events =
+          new Walk<RequestEvent>(store, (after, max) -> read(store, after, max), PAGE, clock)
+              .resume(history + " " + resume(store, history));
+      walk = events;
       timeline = history;
     }
-    refreshed = false;
-    boolean more =
-        feed.follow(
-            changes -> {
-              // After the read, so that a webhook exists for every change that follows its
-              // creation.
-              recipients.refresh();
-              refreshed = true;
-              unsaved |= enqueue(store, history, changes);
-            });
-    if (!refreshed) {
-      recipients.refresh();
+    boolean more = events.step(page -> unsaved |= enqueue(store, page));
+    String position = events.position();
+    if (position.isEmpty()) {
+      // The timeline has changed during this step.
+      walk = null;
+      return true;
     }
-    if (unsaved
-        || !saved.history().equals(history)
-        || feed.number() - saved.number() >= UNSAVED_MAX) {
-      Position next = new Position(history, feed.number(), clock.millis());
-      saved = POSITIONS.edit(registry, CURSOR, _ -> next);
-      unsaved = false;
+    long number = Long.parseLong(position.substring(history.length() + 1));
+    if (unsaved || !saved.history().equals(history) || number - saved.number() >= UNSAVED_MAX) {
+      save(history, number);
     }
     return more;
   }
 
-  private void skipGap() {
+  private Listing.Page<RequestEvent> read(PinStore store, @Nullable String after, int max) {
+    if (after == null) {
+      return new Listing.Page<>(List.of(), null);
+    }
+    RequestEvent.Page page;
+    try {
+      page = store.requestEvents(Long.parseLong(after), max);
+    } catch (ProblemException e) {
+      if (!e.problem().code().equals(ErrorCodes.CHANGES_GONE)) {
+        throw e;
+      }
+      page = new RequestEvent.Page(List.of(), store.lastChange(), false);
+      recipients.refresh();
+      announceGap(recipients.all(), "the change log no longer contains the events");
+      unsaved = true;
+    }
+    // After the read, so that a webhook exists for every change that follows its creation.
     recipients.refresh();
-    announceGap(recipients.all(), saved, "the change log no longer contains the events");
-    unsaved = true;
+    return new Listing.Page<>(page.events(), Long.toString(page.last()), page.more());
+  }
+
+  private void save(String history, long number) {
+    Position next = new Position(history, number, clock.millis());
+    saved = POSITIONS.edit(registry, CURSOR, _ -> next);
+    unsaved = false;
   }
 
   /// Returns the earliest position that an enabled webhook still needs.
-  private long resume(MovablePinStore store, String history) {
+  private long resume(PinStore store, String history) {
     long end = store.lastChange();
     recipients.refresh();
-    boolean continues = saved.history().equals(history);
-    Predicate<Webhook> isCurrent = webhook -> webhook.since().history().equals(history);
-    if (!continues) {
-      announceGap(
-          recipients.all().filter(isCurrent.negate()), saved, "the store was restored or migrated");
+    if (!saved.history().equals(history)) {
+      announceGap(recipients.all().filter(each -> !each.since().history().equals(history)), MOVED);
     }
+    boolean continues = store.continues(saved.history());
     long needed =
         recipients
             .all()
-            .mapToLong(each -> isCurrent.test(each) ? each.since().number() : continues ? 0 : end)
+            .map(Webhook::since)
+            .mapToLong(
+                since -> store.continues(since.history()) ? since.number() : continues ? 0 : end)
             .min()
             .orElse(end);
     return continues ? Math.max(saved.number(), needed) : needed;
   }
 
-  private void announceGap(Stream<Webhook> affected, Position from, String reason) {
-    String gap = from.history() + " " + from.number() + " " + clock.millis();
+  private void announceGap(Stream<Webhook> affected, String reason) {
+    String gap = saved.history() + " " + saved.number() + " " + clock.millis();
     affected.forEach(
         to -> recipients.enqueue(to, List.of(Message.missed(to, gap, clock.millis(), reason))));
   }
 
-  /// Returns whether the changes yielded any message.
-  private boolean enqueue(MovablePinStore store, String history, List<PinChange> changes) {
-    Map<Cid, Changed> byCid = new LinkedHashMap<>();
-    for (PinChange change : changes) {
-      byCid.merge(
-          change.cid(),
-          new Changed(change.cid(), change.at(), change.number()),
-          (first, next) -> new Changed(first.cid(), first.firstAt(), next.lastNumber()));
+  /// Returns whether the events yielded any message.
+  private boolean enqueue(PinStore store, List<RequestEvent> events) {
+    List<RequestEvent> wanted =
+        events.stream().filter(event -> !webhooksOf(store, event).isEmpty()).toList();
+    List<Cid> unmeasured =
+        wanted.stream()
+            .filter(event -> event.kind() == RequestEvent.Kind.PINNED && event.size() == 0)
+            .map(RequestEvent::cid)
+            .distinct()
+            .toList();
+    Map<Cid, Pin> pins = new HashMap<>();
+    PinBatches.existing(store, unmeasured).forEach(pin -> pins.put(pin.cid(), pin));
+    Map<Webhook, List<Message>> messages = new HashMap<>();
+    for (RequestEvent event : wanted) {
+      long size = size(event, pins.get(event.cid()));
+      for (Webhook to : webhooksOf(store, event)) {
+        Message message = message(to, event, size);
+        if (!queued.containsKey(message.id())) {
+          messages.computeIfAbsent(to, _ -> new ArrayList<>()).add(message);
+        }
+      }
     }
-    // Only a backlog is read in parallel, because a burst of threads delays client requests.
-    int readers = Math.clamp((long) CONCURRENCY * changes.size() / PAGE, 1, CONCURRENCY);
-    Map<Webhook, List<Message>> messages =
-        byCid.values().stream()
-            .gather(Gatherers.windowFixed(Math.max(1, Math.ceilDiv(byCid.size(), readers))))
-            .gather(Gatherers.mapConcurrent(readers, some -> messages(store, history, some)))
-            .flatMap(List::stream)
-            .collect(
-                Collectors.groupingBy(
-                    Addressed::to, Collectors.mapping(Addressed::message, Collectors.toList())));
     messages.entrySet().stream()
         .gather(
             Gatherers.mapConcurrent(
@@ -193,51 +230,56 @@ final class EventCollector {
     return !messages.isEmpty();
   }
 
-  private List<Addressed> messages(MovablePinStore store, String history, List<Changed> changed) {
-    return changed.stream().flatMap(each -> messages(store, history, each).stream()).toList();
+  private List<Webhook> webhooksOf(PinStore store, RequestEvent event) {
+    return recipients.of(event.request().owner()).stream()
+        .filter(to -> to.wants(type(event)) && !predates(store, event, to.since()))
+        .toList();
   }
 
-  private List<Addressed> messages(MovablePinStore store, String history, Changed changed) {
-    Cid cid = changed.cid();
-    Pin pin = store.pin(cid);
-    List<PinEvent> entries = store.events(cid, PinImage.EVENTS_MAX);
-    List<Addressed> messages = new ArrayList<>();
-    for (PinEvents.Event event :
-        PinEvents.of(cid, pin, entries, changed.firstAt().minus(COMMIT_DELAY_MAX))) {
-      for (Webhook to : recipients.of(event.owner())) {
-        Position since = to.since();
-        boolean predates =
-            (since.history().equals(history) && changed.lastNumber() <= since.number())
-                || event.at().plus(Placement.AHEAD_MAX).toEpochMilli() < since.at();
-        if (to.wants(event.type())
-            && !predates
-            && !queued.containsKey(Message.idOf(to, event.type(), event.key()))) {
-          messages.add(new Addressed(to, message(store, cid, pin, event, to)));
-        }
-      }
-    }
-    return messages;
+  private static boolean predates(PinStore store, RequestEvent event, Position since) {
+    return (event.number() <= since.number() && store.continues(since.history()))
+        || event.at().plus(Placement.AHEAD_MAX).toEpochMilli() < since.at();
   }
 
-  private static Message message(
-      PinStore store, Cid cid, @Nullable Pin pin, PinEvents.Event event, Webhook to) {
-    RequestId id = event.request();
-    boolean isStatus = event.type() == EventType.PINNED || event.type() == EventType.FAILED;
-    PinRequest request = isStatus && id != null ? store.request(id) : null;
+  /// Agents measure the content after they have reported it, so a later size is better than none.
+  private static long size(RequestEvent event, @Nullable Pin current) {
+    RequestRef request = current == null ? null : current.requests().find(event.request());
+    return event.size() > 0 || request == null || request.isRejected()
+        ? event.size()
+        : Charges.expected(current, request.mode());
+  }
+
+  private static EventType type(RequestEvent event) {
+    return switch (event.kind()) {
+      case PINNED -> EventType.PINNED;
+      case FAILED -> EventType.FAILED;
+      case REMOVED -> EventType.REMOVED;
+      case EXPIRED -> EventType.EXPIRED;
+    };
+  }
+
+  private static Message message(Webhook to, RequestEvent event, long size) {
+    long at = event.at().toEpochMilli();
+    boolean isRemoval = event.kind().isRemoval();
+    // A removal has the id that release 1.0.0 gives it.
+    String key =
+        isRemoval
+            ? event.cid() + " " + event.request() + " " + at
+            : event.request() + " " + at + " " + event.number();
     return Message.of(
         to,
-        event.type(),
-        event.key(),
-        event.at().toEpochMilli(),
+        type(event),
+        key,
+        at,
         json -> {
-          json.writeStringField("cid", cid.toString());
-          json.writeStringField("request_id", id == null ? null : id.toString());
-          if (isStatus) {
-            json.writeStringField("name", request == null ? "" : request.spec().name());
+          json.writeStringField("cid", event.cid().toString());
+          json.writeStringField("request_id", event.request().toString());
+          if (!isRemoval) {
+            json.writeStringField("name", event.name());
           }
-          if (event.type() == EventType.PINNED) {
-            json.writeObjectField("size_bytes", pin == null || pin.size() == 0 ? null : pin.size());
-          } else if (event.type() == EventType.FAILED) {
+          if (event.kind() == RequestEvent.Kind.PINNED) {
+            json.writeObjectField("size_bytes", size == 0 ? null : size);
+          } else if (event.kind() == RequestEvent.Kind.FAILED) {
             json.writeStringField("error", event.error());
           }
         });

@@ -49,7 +49,7 @@ public record Message(
 
   /// Derives an id from a string that identifies an event, so that the event gets the same id if it
   /// is collected again after a crash.
-  static String idOf(Webhook webhook, EventType type, String event) {
+  private static String idOf(Webhook webhook, EventType type, String event) {
     String name = webhook.id() + " " + type.word() + " " + event;
     UUID hash = UUID.nameUUIDFromBytes(name.getBytes(StandardCharsets.UTF_8));
     return "msg_" + hash.toString().replace("-", "");

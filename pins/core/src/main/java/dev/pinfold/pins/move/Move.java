@@ -300,7 +300,7 @@ public final class Move implements AutoCloseable {
           bringOperations(leaves.pins(), comes.pins());
           records.finish();
           decide(state.switched(next, comes.pins().lastChange()));
-          serving.serve(comes);
+          serving.switchTo(comes, state.number());
         } finally {
           serving.gate().open();
         }

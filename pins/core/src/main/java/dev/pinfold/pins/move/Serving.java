@@ -26,6 +26,13 @@ public final class Serving {
     void written(String kind, String id);
   }
 
+  /// A switch between stores.
+  ///
+  /// @param left the store that served before
+  /// @param next the store that has served since
+  /// @param number the last change of `next` before it served
+  public record Switch(PinStore left, PinStore next, long number) {}
+
   private final Gate gate = new Gate();
   private final PinStore pins = new ServingPinStore(this);
   private final Registry registry = new ServingRegistry(this);
@@ -33,6 +40,7 @@ public final class Serving {
   private volatile ReadCache cache = ReadCache.NONE;
   private volatile RequestIndex index = RequestIndex.NONE;
   private volatile @Nullable WriteListener writes;
+  private volatile @Nullable Switch lastSwitch;
   private volatile Runnable switched = () -> {};
 
   public Serving(Backend backend) {
@@ -57,6 +65,11 @@ public final class Serving {
   /// The store that serves now; a switch makes it another one.
   public Backend now() {
     return backend;
+  }
+
+  /// Returns the last switch in this process, or null. It is visible before [#now] changes.
+  public @Nullable Switch lastSwitch() {
+    return lastSwitch;
   }
 
   /// Lets an index answer lists, which must answer as the store would.
@@ -94,7 +107,15 @@ public final class Serving {
     return gate;
   }
 
-  /// Switches; called while the gate is closed, or before there are requests.
+  /// Switches while the gate is closed.
+  ///
+  /// @param number the last change of `next`
+  void switchTo(Backend next, long number) {
+    lastSwitch = new Switch(backend.pins(), next.pins(), number);
+    serve(next);
+  }
+
+  /// Selects the store that serves, while there are no writes.
   void serve(Backend next) {
     backend = next;
     switched.run();

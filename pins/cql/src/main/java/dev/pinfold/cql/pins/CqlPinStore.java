@@ -48,6 +48,7 @@ import dev.pinfold.pins.PinEvent;
 import dev.pinfold.pins.PinImage;
 import dev.pinfold.pins.PinStore.PinChange;
 import dev.pinfold.pins.Registry;
+import dev.pinfold.pins.RequestEvent;
 import dev.pinfold.pins.RequestQuery;
 import dev.pinfold.pins.Rounds;
 import dev.pinfold.pins.Submission;
@@ -104,6 +105,7 @@ public final class CqlPinStore implements MovablePinStore {
   private final UsageRetention usageRetention;
   private final CqlRegistry registry;
   private final ChangeHistory changeHistory;
+  private final RequestEventReader requestEvents;
   private final Coverage placementCoverage;
   private final LoadTarget loadTarget;
   private volatile @Nullable LoadOptions loadOptions;
@@ -173,6 +175,7 @@ public final class CqlPinStore implements MovablePinStore {
             events,
             operations,
             registry);
+    this.requestEvents = new RequestEventReader(feed, truth, history, formerRequests);
     this.forgetting = new RetentionCleaner(cql, claimed, rows, truth, events, lists, numbers);
 
     this.scans = new Scans(cql, slots, numbers, writers, rows, history);
@@ -521,6 +524,11 @@ public final class CqlPinStore implements MovablePinStore {
   @Override
   public Feed changes(long after, int max) {
     return feed.changes(after, max);
+  }
+
+  @Override
+  public RequestEvent.Page requestEvents(long after, int max) {
+    return requestEvents.after(after, max);
   }
 
   @Override

@@ -68,11 +68,12 @@ class AgedCqlPinStoreTest extends PinStoreContract {
     ring.close();
   }
 
-  /// The change feed expires within eleven days, so the test that reads it continues after four.
+  /// The change feed expires within eleven days, so the tests that read it continue after four.
   @BeforeEach
   void identifyFeedTest(TestInfo test) {
+    String name = test.getTestMethod().orElseThrow().getName();
     needsFeed =
-        test.getTestMethod().orElseThrow().getName().equals("theFeedTellsEachChangeOnceInOrder");
+        name.equals("theFeedTellsEachChangeOnceInOrder") || name.startsWith("requestEvents_");
   }
 
   @Override

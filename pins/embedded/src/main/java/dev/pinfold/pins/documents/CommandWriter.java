@@ -21,6 +21,7 @@ import dev.pinfold.pins.Submission;
 import dev.pinfold.pins.rules.ActorRules;
 import dev.pinfold.pins.rules.Change;
 import dev.pinfold.pins.rules.PinRules;
+import dev.pinfold.pins.rules.RequestEventRules;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -40,11 +41,18 @@ final class CommandWriter {
   private final Versions versions;
   private final PeerAliases aliases;
   private final PinRecords records;
+  private final RequestEventLog requestEvents;
   private final PinRules rules;
   private final Clock clock;
 
   CommandWriter(
-      Versions versions, PeerAliases aliases, PinRules rules, Clock clock, PinRecords records) {
+      Versions versions,
+      PeerAliases aliases,
+      PinRules rules,
+      Clock clock,
+      PinRecords records,
+      RequestEventLog requestEvents) {
+    this.requestEvents = requestEvents;
     this.records = records;
     this.aliases = aliases;
     this.versions = versions;
@@ -147,7 +155,12 @@ final class CommandWriter {
             Actor.current(),
             requests);
     if (!change.isEmpty()) {
-      write(transaction, counting, id, change, EventLog.in(document));
+      List<RequestChange> changed = write(transaction, counting, id, change, EventLog.in(document));
+      if (requestEvents.hasWebhooks()) {
+        new RequestEventRules(version, now, cid, change.after(), change.events())
+            .eventsOf(changed)
+            .forEach(event -> requestEvents.record(transaction, event));
+      }
       counting.usage(change.before(), change.after(), now);
       written.add(change);
     }
@@ -165,8 +178,10 @@ final class CommandWriter {
     return document == null ? null : RequestDocument.decode(id, document);
   }
 
+  /// Writes a change, and returns its effect on each request.
+  ///
   /// @param recent the event log in the pin's document
-  void write(
+  List<RequestChange> write(
       DatabaseTransaction transaction,
       CounterDeltas counting,
       String id,
@@ -208,9 +223,11 @@ final class CommandWriter {
       transaction.delete(DocumentPinStore.REQUESTS, RequestKey.of(request.id()));
       counting.request(request.owner(), Objects.requireNonNull(before).statusOf(request.id()), -1);
     }
+    List<RequestChange> changed = RequestChange.between(before, after);
     if (before != null && after != null) {
-      restate(transaction, counting, change, before, after);
+      restate(transaction, counting, change, changed);
     }
+    return changed;
   }
 
   /// Updates the status of the pin's other requests.
@@ -218,10 +235,9 @@ final class CommandWriter {
       DatabaseTransaction transaction,
       CounterDeltas counting,
       Change change,
-      Pin before,
-      Pin after) {
+      List<RequestChange> changed) {
     Set<RequestId> written = change.put().stream().map(PinRequest::id).collect(Collectors.toSet());
-    for (RequestChange request : RequestChange.between(before, after)) {
+    for (RequestChange request : changed) {
       PinStatus had = request.had();
       PinStatus has = request.has();
       if (had != null && has != null && had != has && !written.contains(request.id())) {

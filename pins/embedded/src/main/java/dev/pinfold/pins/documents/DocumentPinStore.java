@@ -25,6 +25,7 @@ import dev.pinfold.pins.PastOperation;
 import dev.pinfold.pins.PinBatches;
 import dev.pinfold.pins.PinEvent;
 import dev.pinfold.pins.PinImage;
+import dev.pinfold.pins.RequestEvent;
 import dev.pinfold.pins.RequestQuery;
 import dev.pinfold.pins.Rounds;
 import dev.pinfold.pins.Submission;
@@ -58,6 +59,7 @@ import org.jspecify.annotations.Nullable;
 /// | `requests` | [RequestKey] | see [RequestDocument] |
 /// | `request-pages` | CID and name | see [PinRecords] |
 /// | `events` | CID | see [EventsDocument] |
+/// | `request-events` | request, kind and number | see [RequestEventLog] |
 /// | `peer-aliases` | alias | see [PeerAliases] |
 /// | `operations` | owner and operation id | the first outcome, until it expires |
 /// | `relayed` | owner and operation id | the first outcome of a request that a cluster member may
@@ -91,6 +93,7 @@ public final class DocumentPinStore implements MovablePinStore {
   private final Lists lists;
   private final RequestLists requests;
   private final ChangeStream changes;
+  private final RequestEventLog requestEvents;
   private final boolean transactional;
   private final boolean writable;
   private final DocumentUsage usage;
@@ -120,8 +123,10 @@ public final class DocumentPinStore implements MovablePinStore {
     this.records = new PinRecords(aliases);
     this.conversion = new FormatConversion(database, aliases, records);
     Versions versions = new Versions(database);
+    this.requestEvents = new RequestEventLog(database);
     this.writing =
-        new CommandWriter(versions, aliases, rules.forStore(this::isUpgraded), clock, records);
+        new CommandWriter(
+            versions, aliases, rules.forStore(this::isUpgraded), clock, records, requestEvents);
     this.installing = new ImageInstaller(database, versions, aliases, writing, records);
     this.lists = new Lists(database, aliases, records);
     this.changes = new ChangeStream(database);
@@ -132,6 +137,7 @@ public final class DocumentPinStore implements MovablePinStore {
     PinIndexes.create(database);
     if (writable) {
       conversion.switchFormat(isNew && database.collection(PINS).count() == 0);
+      new RequestEventUpgrade(database, this, requestEvents).run();
     }
   }
 
@@ -479,12 +485,23 @@ public final class DocumentPinStore implements MovablePinStore {
 
   @Override
   public int forget(Instant before, int max) {
-    return lists.forget(before, max);
+    int forgotten = lists.forget(before, max);
+    return forgotten + requestEvents.forget(max - forgotten);
   }
 
   @Override
   public Feed changes(long after, int max) {
     return changes.after(after, max);
+  }
+
+  @Override
+  public RequestEvent.Page requestEvents(long after, int max) {
+    return requestEvents.after(after, max);
+  }
+
+  @Override
+  public boolean continues(String earlier) {
+    return earlier.startsWith(database.identity());
   }
 
   @Override

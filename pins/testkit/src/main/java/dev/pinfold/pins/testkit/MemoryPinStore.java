@@ -9,6 +9,7 @@ import dev.pinfold.model.PinRequest;
 import dev.pinfold.model.PinStatus;
 import dev.pinfold.model.Placement;
 import dev.pinfold.model.PlacementStatus;
+import dev.pinfold.model.RequestChange;
 import dev.pinfold.model.RequestId;
 import dev.pinfold.model.RequestRef;
 import dev.pinfold.pins.MovablePinStore;
@@ -17,11 +18,13 @@ import dev.pinfold.pins.Outcome;
 import dev.pinfold.pins.PastOperation;
 import dev.pinfold.pins.PinEvent;
 import dev.pinfold.pins.PinImage;
+import dev.pinfold.pins.RequestEvent;
 import dev.pinfold.pins.RequestQuery;
 import dev.pinfold.pins.Submission;
 import dev.pinfold.pins.rules.ActorRules;
 import dev.pinfold.pins.rules.Change;
 import dev.pinfold.pins.rules.PinRules;
+import dev.pinfold.pins.rules.RequestEventRules;
 import dev.pinfold.pins.usage.PeerBytes;
 import dev.pinfold.pins.usage.Usage;
 import dev.pinfold.pins.usage.UsageChange;
@@ -54,6 +57,7 @@ public final class MemoryPinStore implements MovablePinStore {
   private final TreeMap<Cid, Pin> pins = new TreeMap<>();
   private final Map<RequestId, PinRequest> requests = new TreeMap<>();
   private final TreeMap<Long, PinChange> changes = new TreeMap<>();
+  private final Map<Long, List<RequestEvent>> requestEvents = new HashMap<>();
   private final Map<Cid, List<PinEvent>> events = new TreeMap<>();
   private final Map<OwnerDay, UsageChange> usageChanges = new HashMap<>();
   private final Map<Operation, Outcome> repeats = new HashMap<>();
@@ -85,6 +89,8 @@ public final class MemoryPinStore implements MovablePinStore {
     source.events.forEach((cid, history) -> events.put(cid, new ArrayList<>(history)));
     changes.clear();
     changes.putAll(source.changes);
+    requestEvents.clear();
+    requestEvents.putAll(source.requestEvents);
     usageChanges.clear();
     usageChanges.putAll(source.usageChanges);
     repeats.clear();
@@ -133,18 +139,26 @@ public final class MemoryPinStore implements MovablePinStore {
     if (change.changesPin()) {
       Instant now = clock.instant();
       Usage.counterDifferences(pin, after)
-          .forEach(
-              (owner, difference) ->
-                  usageChanges.merge(
-                      new OwnerDay(owner, UsageChange.dayOf(now)),
-                      UsageChange.of(difference, now),
-                      MemoryPinStore::sum));
+          .forEach((owner, difference) ->
+              usageChanges.merge(
+                  new OwnerDay(owner, UsageChange.dayOf(now)),
+                  UsageChange.of(difference, now),
+                  MemoryPinStore::sum));
       changes.put(version, new PinChange(version, now, submission.command().cid(), after == null));
+      requestEvents.put(
+          version,
+          new RequestEventRules(version, now, submission.command().cid(), after, change.events())
+              .eventsOf(RequestChange.between(pin, after)).stream().map(this::named).toList());
     }
     if (operation != null && change.outcome() instanceof Outcome.Done done) {
       repeats.put(operation, new Outcome.Done(done.pin(), done.request(), true));
     }
     return change.outcome();
+  }
+
+  private RequestEvent named(RequestEvent event) {
+    PinRequest request = requests.get(event.request());
+    return request == null ? event : event.withName(request.spec().name());
   }
 
   @Override
@@ -174,15 +188,14 @@ public final class MemoryPinStore implements MovablePinStore {
   @Override
   public List<Pin> work(String peer, PinIntent intent, Instant now, int max) {
     return pins.values().stream()
-        .filter(
-            pin -> {
-              Placement placement = pin.placements().get(peer);
-              Instant due = placement == null ? null : placement.due();
-              return placement != null
-                  && placement.status().intent() == intent
-                  && due != null
-                  && !due.isAfter(now);
-            })
+        .filter(pin -> {
+          Placement placement = pin.placements().get(peer);
+          Instant due = placement == null ? null : placement.due();
+          return placement != null
+              && placement.status().intent() == intent
+              && due != null
+              && !due.isAfter(now);
+        })
         .sorted(
             Comparator.comparing((Pin pin) -> placement(pin, peer).attempts() > 0)
                 .thenComparing(pin -> pin.spec().priority())
@@ -198,11 +211,10 @@ public final class MemoryPinStore implements MovablePinStore {
   @Override
   public List<PinRequest> due(Instant by, int max) {
     return requests.values().stream()
-        .filter(
-            request -> {
-              Instant expires = request.spec().expireAt();
-              return expires != null && !expires.isAfter(by);
-            })
+        .filter(request -> {
+          Instant expires = request.spec().expireAt();
+          return expires != null && !expires.isAfter(by);
+        })
         .limit(max)
         .toList();
   }
@@ -229,12 +241,11 @@ public final class MemoryPinStore implements MovablePinStore {
     }
     for (Pin pin : pins.values()) {
       pin.placements()
-          .forEach(
-              (id, placement) -> {
-                if (peer == null || peer.equals(id)) {
-                  counts.merge(placement.status(), 1L, Long::sum);
-                }
-              });
+          .forEach((id, placement) -> {
+            if (peer == null || peer.equals(id)) {
+              counts.merge(placement.status(), 1L, Long::sum);
+            }
+          });
     }
     return counts;
   }
@@ -341,10 +352,9 @@ public final class MemoryPinStore implements MovablePinStore {
   public PinPage unsettled(Set<PlacementStatus> statuses, int max, @Nullable String token) {
     List<Pin> found =
         page(token == null ? null : Cid.parse(token), Integer.MAX_VALUE).stream()
-            .filter(
-                pin ->
-                    pin.placements().values().stream()
-                        .anyMatch(placement -> statuses.contains(placement.status())))
+            .filter(pin ->
+                pin.placements().values().stream()
+                    .anyMatch(placement -> statuses.contains(placement.status())))
             .limit(max)
             .toList();
     return new PinPage(found, found.size() < max ? null : found.getLast().cid().toString());
@@ -359,6 +369,17 @@ public final class MemoryPinStore implements MovablePinStore {
   public Feed changes(long after, int max) {
     List<PinChange> page = changes.tailMap(after, false).values().stream().limit(max).toList();
     return new Feed(page, page.isEmpty() ? after : page.getLast().number());
+  }
+
+  @Override
+  public RequestEvent.Page requestEvents(long after, int max) {
+    Feed page = changes(after, max);
+    return new RequestEvent.Page(
+        page.changes().stream()
+            .flatMap(change -> requestEvents.getOrDefault(change.number(), List.of()).stream())
+            .toList(),
+        page.last(),
+        page.changes().size() == max);
   }
 
   @Override

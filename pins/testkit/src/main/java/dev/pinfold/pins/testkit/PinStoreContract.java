@@ -34,6 +34,9 @@ public abstract class PinStoreContract {
   /// clock.
   protected abstract PinStore reopen(PinStore store);
 
+  /// Gives an owner a webhook record, if the open store needs one to record the owner's events.
+  protected void subscribe(int owner) {}
+
   /// Whether clauses are tried with large sizes, many repetitions and long histories.
   protected boolean atLength() {
     return false;
@@ -103,6 +106,13 @@ public abstract class PinStoreContract {
   @Nested
   class Histories extends HistoriesContract {
     Histories() {
+      super(PinStoreContract.this);
+    }
+  }
+
+  @Nested
+  class RequestEvents extends RequestEventsContract {
+    RequestEvents() {
       super(PinStoreContract.this);
     }
   }

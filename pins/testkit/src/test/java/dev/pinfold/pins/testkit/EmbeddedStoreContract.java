@@ -3,8 +3,10 @@ package dev.pinfold.pins.testkit;
 import dev.pinfold.documents.Database;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.documents.DocumentPinStore;
+import dev.pinfold.pins.documents.DocumentRegistry;
 import dev.pinfold.pins.rules.PinRules;
 import dev.pinfold.pins.rules.RetryPolicy;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.Objects;
@@ -18,6 +20,7 @@ abstract class EmbeddedStoreContract extends PinStoreContract {
 
   private RetryPolicy retries;
   private Clock clock;
+  private Database opened;
 
   @Override
   protected PinStore open(RetryPolicy policy, Clock time) {
@@ -32,13 +35,20 @@ abstract class EmbeddedStoreContract extends PinStoreContract {
     return open();
   }
 
+  @Override
+  protected void subscribe(int owner) {
+    new DocumentRegistry(opened)
+        .put("webhooks", Integer.toString(owner), "{}".getBytes(StandardCharsets.UTF_8));
+  }
+
   Database database() {
     return Database.open(directory);
   }
 
   private PinStore open() {
+    opened = database();
     return new DocumentPinStore(
-        database(), new PinRules(Objects.requireNonNull(retries)), Objects.requireNonNull(clock));
+        opened, new PinRules(Objects.requireNonNull(retries)), Objects.requireNonNull(clock));
   }
 
   @Nested

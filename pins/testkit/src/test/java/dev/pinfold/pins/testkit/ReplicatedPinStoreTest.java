@@ -6,10 +6,12 @@ import dev.pinfold.documents.ReadView;
 import dev.pinfold.pins.MovablePinStore;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.documents.DocumentPinStore;
+import dev.pinfold.pins.documents.DocumentRegistry;
 import dev.pinfold.pins.rules.PinRules;
 import dev.pinfold.pins.rules.RetryPolicy;
 import dev.pinfold.replication.TestCluster;
 import dev.pinfold.systems.Scale;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
@@ -17,6 +19,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -32,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("soak")
 class ReplicatedPinStoreTest extends PinStoreContract {
   private static final int FAILOVERS_PER_SECTION = Scale.of(1, Integer.MAX_VALUE);
+  private static final Set<String> MARKERS = Set.of("format-stage", "request-events");
   private static final Random CHANCE = new Random(24);
   private static final Map<Class<?>, Integer> TESTS_PER_SECTION = new HashMap<>();
 
@@ -58,25 +62,22 @@ class ReplicatedPinStoreTest extends PinStoreContract {
   /// create.
   private static void clear(Database database) {
     try (ReadView view = database.readView()) {
-      database.transact(
-          transaction -> {
-            for (String collection : database.collections()) {
-              try (DocumentCursor all = view.scan(collection, null)) {
-                while (all.next()) {
-                  transaction.delete(collection, all.id());
-                }
-              }
+      database.transact(transaction -> {
+        for (String collection : database.collections()) {
+          try (DocumentCursor all = view.scan(collection, null)) {
+            while (all.next()) {
+              transaction.delete(collection, all.id());
             }
-            view.counters(
-                "",
-                (name, value) -> transaction.add(name, name.equals("format-stage") ? 0 : -value));
-            view.counterArrays(
-                "",
-                (name, values) ->
-                    transaction.addToArray(
-                        name, Arrays.stream(values).map(value -> -value).toArray()));
-            return true;
-          });
+          }
+        }
+        view.counters(
+            "", (name, value) -> transaction.add(name, MARKERS.contains(name) ? 0 : -value));
+        view.counterArrays(
+            "",
+            (name, values) ->
+                transaction.addToArray(name, Arrays.stream(values).map(value -> -value).toArray()));
+        return true;
+      });
     }
   }
 
@@ -97,6 +98,13 @@ class ReplicatedPinStoreTest extends PinStoreContract {
     cluster.stopAll();
     cluster.startAll();
     return store;
+  }
+
+  @Override
+  protected void subscribe(int owner) {
+    cluster.write(database ->
+        new DocumentRegistry(database)
+            .put("webhooks", Integer.toString(owner), "{}".getBytes(StandardCharsets.UTF_8)));
   }
 
   @AfterEach

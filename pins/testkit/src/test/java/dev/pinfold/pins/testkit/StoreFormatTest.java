@@ -236,7 +236,7 @@ class StoreFormatTest {
       view.counters("", (name, _) -> counters.add(name));
       view.counterArrays("", (name, _) -> counters.add(name));
     }
-    assertEquals(List.of("format-stage"), counters);
+    assertEquals(List.of("format-stage", "request-events"), counters);
     assertEquals(List.of(), database.check(false, _ -> {}).findings());
   }
 

@@ -9,6 +9,7 @@ import dev.pinfold.base.ProblemException;
 import dev.pinfold.cql.pins.rows.PinRows;
 import dev.pinfold.cql.pins.rows.Slots;
 import dev.pinfold.cql.session.Cql;
+import dev.pinfold.pins.PinEvent;
 import dev.pinfold.pins.PinStore.Feed;
 import dev.pinfold.pins.PinStore.PinChange;
 import java.nio.ByteBuffer;
@@ -47,6 +48,8 @@ public final class FeedReader {
   private static final String BORN = "born";
   private static final String LOADED = "loaded";
   private static final String READ = "SELECT value FROM facts WHERE name = ?";
+  private static final String RANGE =
+      " FROM feed WHERE writer = ? AND segment = ? AND number > ? AND number < ? LIMIT ?";
   private static final String AGE = "UPDATE facts SET value = ? WHERE name = ? IF value = ?";
 
   private final Cql cql;
@@ -58,7 +61,16 @@ public final class FeedReader {
 
   private final PreparedStatement segments;
   private final PreparedStatement changes;
+  private final PreparedStatement withEvents;
   private final PreparedStatement latest;
+
+  /// A change with the entries that it added to its pin's history.
+  public record Entry(PinChange change, List<PinEvent> events) {}
+
+  /// A page of entries.
+  ///
+  /// @param last the number to continue after
+  public record Entries(List<Entry> entries, long last) {}
 
   /// @param horizon low watermark of all writers
   public FeedReader(Cql cql, LongSupplier horizon, long now) {
@@ -69,10 +81,8 @@ public final class FeedReader {
     ByteBuffer load = row == null ? null : row.getByteBuffer("value");
     this.loaded = load == null ? Long.MIN_VALUE : load.getLong();
     this.segments = cql.prepare("SELECT writer, segment FROM feed_segments");
-    this.changes =
-        cql.prepare(
-            "SELECT number, cid, removed, at, state FROM feed"
-                + " WHERE writer = ? AND segment = ? AND number > ? AND number < ? LIMIT ?");
+    this.changes = cql.prepare("SELECT number, cid, removed, at, state" + RANGE);
+    this.withEvents = cql.prepare("SELECT number, cid, removed, at, state, events" + RANGE);
     this.latest =
         cql.prepare(
             "SELECT number, cid, state FROM feed"
@@ -113,6 +123,34 @@ public final class FeedReader {
 
   /// Returns changes below `end`, which must not exceed the low watermark.
   public Feed changes(long after, long end, int max) {
+    List<PinChange> page = rows(changes, after, end, max).stream().map(FeedReader::change).toList();
+    return new Feed(page, page.isEmpty() ? Math.max(after, idle(end)) : page.getLast().number());
+  }
+
+  /// Returns the same changes as [#changes(long, int)], with their history entries.
+  public Entries entries(long after, int max) {
+    long end = horizon.getAsLong();
+    List<Entry> page =
+        rows(withEvents, after, end, max).stream()
+            .map(row -> new Entry(change(row), Events.decode(row.getByteBuffer("events"))))
+            .toList();
+    return new Entries(
+        page, page.isEmpty() ? Math.max(after, idle(end)) : page.getLast().change().number());
+  }
+
+  private static PinChange change(Row row) {
+    return new PinChange(
+        number(row),
+        Objects.requireNonNull(row.getInstant("at")),
+        PinRows.cid(row),
+        row.getBoolean("removed"));
+  }
+
+  private static long number(Row row) {
+    return row.getLong("number");
+  }
+
+  private List<Row> rows(PreparedStatement query, long after, long end, int max) {
     long kept = end - KEPT_MICROS;
     if (after < loaded || (after < kept && kept > born)) {
       throw new ProblemException(
@@ -125,19 +163,16 @@ public final class FeedReader {
     }
     int most = Math.clamp(max, 1, PAGE_MAX);
     // Read after the horizon: a segment is in the directory before its changes are settled.
-    List<PinChange> found = new ArrayList<>();
+    List<Row> found = new ArrayList<>();
     segments()
-        .forEach((writer, ofWriter) -> found.addAll(read(writer, ofWriter, after, end, most)));
-    found.sort(Comparator.comparingLong(PinChange::number));
+        .forEach(
+            (writer, ofWriter) -> found.addAll(read(query, writer, ofWriter, after, end, most)));
+    found.sort(Comparator.comparingLong(FeedReader::number));
     int cut = Math.min(most, found.size());
-    while (cut > 0
-        && cut < found.size()
-        && found.get(cut).number() == found.get(cut - 1).number()) {
+    while (cut > 0 && cut < found.size() && number(found.get(cut)) == number(found.get(cut - 1))) {
       cut++;
     }
-    List<PinChange> told = List.copyOf(found.subList(0, cut));
-    long last = told.isEmpty() ? Math.max(after, idle(end)) : told.getLast().number();
-    return new Feed(told, last);
+    return found.subList(0, cut);
   }
 
   private long idle(long end) {
@@ -200,35 +235,37 @@ public final class FeedReader {
     return all;
   }
 
-  private List<PinChange> read(int writer, TreeSet<Long> ofWriter, long after, long end, int most) {
-    List<PinChange> found = new ArrayList<>();
+  private List<Row> read(
+      PreparedStatement query, int writer, TreeSet<Long> ofWriter, long after, long end, int most) {
+    List<Row> found = new ArrayList<>();
     Long first = ofWriter.floor(after);
     for (long segment : first == null ? ofWriter : ofWriter.tailSet(first)) {
       if (segment >= end || found.size() >= most) {
         break;
       }
-      readSegment(writer, segment, after, end, most, found);
+      readSegment(query, writer, segment, after, end, most, found);
     }
     return found;
   }
 
   /// Adds the changes of a segment to `found`, until it has `most` of them.
   private void readSegment(
-      int writer, long segment, long after, long end, int most, List<PinChange> found) {
+      PreparedStatement query,
+      int writer,
+      long segment,
+      long after,
+      long end,
+      int most,
+      List<Row> found) {
     long position = after;
     boolean more = true;
     while (more && found.size() < most) {
       int limit = most - found.size() + ROWS_MIN;
-      List<Row> rows = all(changes.bind(writer, segment, position, end, limit));
+      List<Row> rows = all(query.bind(writer, segment, position, end, limit));
       for (Row row : rows) {
         position = row.getLong("number");
         if (isChange(row) && found.size() < most) {
-          found.add(
-              new PinChange(
-                  position,
-                  Objects.requireNonNull(row.getInstant("at")),
-                  PinRows.cid(row),
-                  row.getBoolean("removed")));
+          found.add(row);
         }
       }
       more = rows.size() == limit;
