@@ -213,6 +213,7 @@ public final class Agent implements AutoCloseable {
             stopped,
             scrubber,
             this::suspectLoss,
+            this::confirmed,
             server,
             backoff(random));
     this.sizes =
@@ -546,14 +547,13 @@ public final class Agent implements AutoCloseable {
     return Thread.ofVirtual()
         .name("pinfold-agent-" + options.peer() + "-" + name)
         .start(
-            Threads.restarting(
-                () -> {
-                  try {
-                    loop.run();
-                  } catch (InterruptedException e) {
-                    // The agent is closing.
-                    Thread.currentThread().interrupt();
-                  }
-                }));
+            Threads.restarting(() -> {
+              try {
+                loop.run();
+              } catch (InterruptedException e) {
+                // The agent is closing.
+                Thread.currentThread().interrupt();
+              }
+            }));
   }
 }

@@ -45,15 +45,21 @@ public interface Allocator {
     return true;
   }
 
+  /// Returns the owners with a byte quota whose requests must not become `pinned` through a request
+  /// or an acknowledgement with this allocator before their size is checked.
+  default Set<Integer> limitedOwners() {
+    return Set.of();
+  }
+
   /// The inputs of an allocation besides its [Demand].
   ///
   /// @param storageClass the class to choose from; empty for all peers
   /// @param bytes the size of the content; 0 if it is unknown
   /// @param hints peers that probably have some of the blocks. Unlike preferred peers, they are
-  ///     chosen only if the spread is as good
+  ///   chosen only if the spread is as good
   /// @param leaving the source of a directed move, or null
   /// @param improving whether to add peers to a pin that has enough, for a better spread or because
-  ///     it should be on all peers
+  ///   it should be on all peers
   /// @param excused the number of failed peers that do not count towards the limit on substitutes
   /// @param tier the tier to choose from as far as the spread allows, or null
   record Constraints(

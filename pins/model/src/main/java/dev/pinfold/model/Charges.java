@@ -38,7 +38,8 @@ public final class Charges {
     long block = rootBytes(pin);
     for (RequestRef request : requests) {
       long bytes = request.mode() == PinMode.RECURSIVE ? pin.size() : block;
-      charges.merge(request.id().payer(), request.isActive() ? bytes : 0, Math::max);
+      charges.merge(
+          request.id().payer(), request.isActive() && !request.unchecked() ? bytes : 0, Math::max);
     }
     charges.remove(RequestId.RETENTION_OWNER);
     return charges;
@@ -128,12 +129,19 @@ public final class Charges {
     return mode == pin.mode() || isSingleBlock(pin) ? pin.size() : 0;
   }
 
-  /// Returns whether an owner already requests all that a request of this mode needs.
+  /// Returns whether an owner already requests all that a request of this mode needs. A recursive
+  /// request covers its root block only once a quota can no longer fail it.
   public static boolean covers(@Nullable Pin pin, int owner, PinMode mode) {
     return pin != null
         && pin.requests().ofOwner(owner).stream()
             .anyMatch(request ->
-                request.isActive() && (request.mode() == mode || mode == PinMode.DIRECT));
+                request.isActive()
+                    && (request.mode() == mode
+                        || (mode == PinMode.DIRECT && isAdmitted(pin, request))));
+  }
+
+  private static boolean isAdmitted(Pin pin, RequestRef request) {
+    return !request.unchecked() && (pin.size() > 0 || pin.statusOf(request) == PinStatus.PINNED);
   }
 
   /// Returns whether the CID cannot have links, so that both modes keep the same bytes.

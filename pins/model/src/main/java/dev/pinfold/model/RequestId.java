@@ -10,11 +10,12 @@ import java.util.UUID;
 /// 48 bits milliseconds | 4 version | 12 tie, high | 2 variant | 32 owner | 30 tie, low
 /// ```
 ///
-/// An internal request of [#RETENTION_OWNER] has no time. Its 48 bits
-/// contain what the usage counters need, which see only the ids of a pin's requests:
+/// An internal request of [#RETENTION_OWNER] has no time. Its 48 bits contain what the usage
+/// counters need, which see only the ids of a pin's requests:
 ///
 /// ```
 /// retention     2^46 + (31 payer | 16 bucket)
+/// quota check   the value before the first block size
 /// block size    26 ones | 22 bytes
 /// ```
 public record RequestId(UUID uuid) implements Comparable<RequestId> {
@@ -29,6 +30,7 @@ public record RequestId(UUID uuid) implements Comparable<RequestId> {
   private static final long MILLIS_MAX = 1L << 48;
   private static final long RETENTIONS = 1L << 46;
   private static final long BLOCK_SIZES = MILLIS_MAX - 1 - BLOCK_BYTES_MAX;
+  private static final long QUOTA_CHECK = BLOCK_SIZES - 1;
   private static final int BUCKET_BITS = 16;
 
   /// Returns the id of a retention that counts for an owner.
@@ -41,6 +43,12 @@ public record RequestId(UUID uuid) implements Comparable<RequestId> {
   /// Returns the id of the internal request that records the size of a pin's root block.
   public static RequestId ofBlockSize(long bytes, long tie) {
     return of(BLOCK_SIZES + bytes, RETENTION_OWNER, tie);
+  }
+
+  /// Returns the id of the internal request that schedules the check of a pin's
+  /// [unchecked][RequestRef#unchecked] requests.
+  public static RequestId ofQuotaCheck(long tie) {
+    return of(QUOTA_CHECK, RETENTION_OWNER, tie);
   }
 
   /// An id of its parts.
@@ -90,9 +98,19 @@ public record RequestId(UUID uuid) implements Comparable<RequestId> {
     return (int) (uuid.getLeastSignificantBits() >>> 30);
   }
 
-  /// Returns whether the request is internal: a [retention][#RETENTION_OWNER] or a block size.
+  /// Returns whether the request is internal: a [retention][#RETENTION_OWNER] or a marker.
   public boolean isRetention() {
     return owner() == RETENTION_OWNER;
+  }
+
+  /// Returns whether the request keeps no content: it is a block size or a quota check.
+  public boolean isMarker() {
+    return isRetention() && millis() >= QUOTA_CHECK;
+  }
+
+  /// Returns whether [#ofQuotaCheck] created this id.
+  public boolean isQuotaCheck() {
+    return isRetention() && millis() == QUOTA_CHECK;
   }
 
   /// Returns whether [#ofBlockSize] created this id.
@@ -106,9 +124,9 @@ public record RequestId(UUID uuid) implements Comparable<RequestId> {
   }
 
   /// Returns the owner for whose quota and bill the request counts. It is [#RETENTION_OWNER] for a
-  /// block size, and for a retention that an earlier release stored.
+  /// marker, and for a retention that an earlier release stored.
   public int payer() {
-    return isRetention() && millis() >= RETENTIONS && !isBlockSize()
+    return isRetention() && millis() >= RETENTIONS && !isMarker()
         ? (int) ((millis() - RETENTIONS) >>> BUCKET_BITS)
         : owner();
   }

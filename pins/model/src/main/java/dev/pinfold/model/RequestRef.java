@@ -12,6 +12,8 @@ import org.jspecify.annotations.Nullable;
 /// @param label the storage class, or null
 /// @param tier the current tier, or null
 /// @param status null if the request has the status of its pin; see [Pin#statusOf(RequestRef)]
+/// @param unchecked whether the size has yet to be checked against the owner's byte quota. Until
+///   then, the request is not `pinned` and counts no bytes
 public record RequestRef(
     RequestId id,
     boolean keyed,
@@ -20,7 +22,11 @@ public record RequestRef(
     int replicationMax,
     @Nullable ClassLabel label,
     @Nullable TierLabel tier,
-    @Nullable PinStatus status) {
+    @Nullable PinStatus status,
+    boolean unchecked) {
+
+  /// The bit of [#unchecked] in a [#stateCode].
+  private static final int UNCHECKED = 8;
 
   /// The fields by which the rules tell requests apart. Requests of one kind need the same replicas
   /// and have the same status.
@@ -33,12 +39,13 @@ public record RequestRef(
       int replicationMax,
       String className,
       @Nullable Tier tier,
-      @Nullable PinStatus status) {}
+      @Nullable PinStatus status,
+      boolean unchecked) {}
 
   /// A request without a class or a tier.
   public RequestRef(
       RequestId id, boolean keyed, PinMode mode, int replicationMin, int replicationMax) {
-    this(id, keyed, mode, replicationMin, replicationMax, null, null, null);
+    this(id, keyed, mode, replicationMin, replicationMax, null, null, null, false);
   }
 
   /// Returns the summary of a request with these options.
@@ -51,7 +58,8 @@ public record RequestRef(
         spec.replicationMax(),
         PlacementNotes.label(spec),
         PlacementNotes.tier(spec),
-        null);
+        null,
+        false);
   }
 
   /// The number of the owner.
@@ -74,40 +82,51 @@ public record RequestRef(
         replicationMax,
         className(),
         tier == null ? null : tier.tier(),
-        status);
+        status,
+        unchecked);
   }
 
   /// Returns this summary for the request of another owner.
   public RequestRef withId(RequestId other, boolean isKeyed) {
     return new RequestRef(
-        other, isKeyed, mode, replicationMin, replicationMax, label, tier, status);
+        other, isKeyed, mode, replicationMin, replicationMax, label, tier, status, unchecked);
   }
 
   RequestRef withLabels(@Nullable ClassLabel otherLabel, @Nullable TierLabel otherTier) {
     return new RequestRef(
-        id, keyed, mode, replicationMin, replicationMax, otherLabel, otherTier, status);
+        id, keyed, mode, replicationMin, replicationMax, otherLabel, otherTier, status, unchecked);
   }
 
   public RequestRef withStatus(@Nullable PinStatus other) {
     return other == status
         ? this
-        : new RequestRef(id, keyed, mode, replicationMin, replicationMax, label, tier, other);
+        : new RequestRef(
+            id, keyed, mode, replicationMin, replicationMax, label, tier, other, unchecked);
   }
 
-  /// Returns the stored form of [#status]: 0 for null, and otherwise its number plus 1.
+  public RequestRef withUnchecked(boolean other) {
+    return other == unchecked
+        ? this
+        : new RequestRef(
+            id, keyed, mode, replicationMin, replicationMax, label, tier, status, other);
+  }
+
+  /// Returns the stored form of [#status]: 0 for null, and otherwise its number plus 1. An
+  /// [#unchecked] request adds 8.
   public int stateCode() {
-    return status == null ? 0 : status.number() + 1;
+    return (status == null ? 0 : status.number() + 1) | (unchecked ? UNCHECKED : 0);
   }
 
   /// Returns this summary with a decoded [#stateCode].
   public RequestRef withStateCode(int code) {
-    return withStatus(code == 0 ? null : PinStatus.of(code - 1));
+    int number = code & ~UNCHECKED;
+    return withStatus(number == 0 ? null : PinStatus.of(number - 1)).withUnchecked(number != code);
   }
 
   /// Returns the summary of this request after it has failed on its owner's byte quota. It asks for
   /// at most zero replicas, and so affects neither the mode nor the replication of its pin.
   public RequestRef rejected() {
-    return new RequestRef(id, keyed, PinMode.DIRECT, 1, 0, label, tier, null);
+    return new RequestRef(id, keyed, PinMode.DIRECT, 1, 0, label, tier, null, false);
   }
 
   /// Returns whether the request has [failed][#rejected] whatever the status of its pin.
@@ -117,7 +136,7 @@ public record RequestRef(
 
   /// Returns whether peers keep content for this request.
   public boolean isActive() {
-    return !isRejected() && !id.isBlockSize();
+    return !isRejected() && !id.isMarker();
   }
 
   /// Returns the leading request, whose options the cluster API shows: the oldest keyed request, or
@@ -136,8 +155,8 @@ public record RequestRef(
         return ref.id();
       }
     }
-    // A block size sorts last.
-    return refs.isEmpty() || refs.getFirst().id().isBlockSize() ? null : refs.getFirst().id();
+    // Markers sort last.
+    return refs.isEmpty() || refs.getFirst().id().isMarker() ? null : refs.getFirst().id();
   }
 
   /// The most peers that any of the requests wants, -1 for all.

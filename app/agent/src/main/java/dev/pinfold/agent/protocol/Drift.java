@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 /// A difference between the daemon's pins and the placements.
 ///
 /// @param held true if the daemon has a pin whose placement is missing or failed; false if the
-///     daemon lacks a pin whose placement is pinned
+///   daemon lacks a pin whose placement is pinned
 /// @param rootBytes the size of the root block, after a requested check; otherwise 0
 /// @param hashed whether all blocks of a held replica have just matched their hashes
 /// @param synced whether a held replica is on disk
@@ -55,9 +55,10 @@ public record Drift(
   /// The server's response to a reported difference.
   ///
   /// @param measureEpoch the epoch with which to report the size of an adopted DAG, or null
-  public record Answer(String cid, Action action, @Nullable Long measureEpoch) {
+  /// @param awaited whether a quota waits for that size
+  public record Answer(String cid, Action action, @Nullable Long measureEpoch, boolean awaited) {
     public Answer(String cid, Action action) {
-      this(cid, action, null);
+      this(cid, action, null, false);
     }
   }
 }

@@ -343,7 +343,8 @@ final class Wire {
           case "ignored" -> Drift.Action.IGNORED;
           default -> throw unknown("result", result);
         },
-        measureEpoch(node));
+        measureEpoch(node),
+        node.path("awaited").asBoolean());
   }
 
   static ObjectNode encode(ScrubState scrub) {

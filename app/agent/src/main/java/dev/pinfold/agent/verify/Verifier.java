@@ -2,6 +2,7 @@ package dev.pinfold.agent.verify;
 
 import dev.pinfold.agent.protocol.Coordinator;
 import dev.pinfold.agent.protocol.Drift;
+import dev.pinfold.agent.protocol.Placement;
 import dev.pinfold.agent.session.AgentOptions;
 import dev.pinfold.agent.session.DaemonMonitor;
 import dev.pinfold.agent.session.ServerOutageLog;
@@ -21,6 +22,7 @@ import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /// Decides when to compare the daemon's pins with the placements: at startup, at an interval, on
@@ -37,6 +39,7 @@ public final class Verifier {
   private final StoppedFetches stopped;
   private final Scrubber scrubber;
   private final Runnable onLoss;
+  private final Consumer<Placement> measure;
 
   private final RequestedChecks checks = new RequestedChecks();
   private final ServerOutageLog server;
@@ -49,6 +52,7 @@ public final class Verifier {
   private long fullRequestsServed;
 
   /// @param onLoss runs when a single check finds that a pin or its root is gone
+  /// @param measure receives each checked placement for whose size the server waits
   public Verifier(
       AgentOptions options,
       KuboClient daemon,
@@ -58,6 +62,7 @@ public final class Verifier {
       StoppedFetches stopped,
       Scrubber scrubber,
       Runnable onLoss,
+      Consumer<Placement> measure,
       ServerOutageLog server,
       Backoff backoff) {
     this.options = options;
@@ -68,6 +73,7 @@ public final class Verifier {
     this.stopped = stopped;
     this.scrubber = scrubber;
     this.onLoss = onLoss;
+    this.measure = measure;
 
     this.server = server;
     this.backoff = backoff;
@@ -188,9 +194,14 @@ public final class Verifier {
     if (!intact) {
       scrubber.reportLost(List.of(cid));
     } else if (!busy.test(cid)) {
-      coordinator.drift(
-          options.peer(),
-          List.of(recursive ? Drift.checked(cid, rootBytes, deep) : Drift.checkedDirect(cid)));
+      Drift result = recursive ? Drift.checked(cid, rootBytes, deep) : Drift.checkedDirect(cid);
+      for (Drift.Answer answer : coordinator.drift(options.peer(), List.of(result))) {
+        if (answer.awaited()) {
+          measure.accept(
+              new Placement(
+                  cid, Placement.Status.PINNED, recursive, answer.measureEpoch(), false, false));
+        }
+      }
     }
   }
 

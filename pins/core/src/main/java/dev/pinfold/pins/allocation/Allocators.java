@@ -54,6 +54,21 @@ public final class Allocators {
     public boolean appliesTo(Pin pin) {
       return delegate.appliesTo(pin);
     }
+
+    @Override
+    public Set<Integer> limitedOwners() {
+      return delegate.limitedOwners();
+    }
+  }
+
+  /// Sets the [owners with a byte quota][Allocator#limitedOwners].
+  public static Allocator limiting(Allocator allocator, Set<Integer> owners) {
+    return new Adapter(allocator) {
+      @Override
+      public Set<Integer> limitedOwners() {
+        return owners;
+      }
+    };
   }
 
   /// Adds a [precondition][Allocator#appliesTo].

@@ -17,6 +17,7 @@ import dev.pinfold.pins.PinBatches;
 import dev.pinfold.pins.PinEvent;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.Submission;
+import dev.pinfold.pins.allocation.Allocators;
 import dev.pinfold.pins.requests.Retentions;
 import dev.pinfold.pins.rules.OverQuota;
 import dev.pinfold.pins.rules.SizeRules;
@@ -33,6 +34,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.IntConsumer;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /// Enforces byte quotas on content whose size is learned while or after a peer fetches it.
 ///
@@ -45,7 +48,8 @@ import java.util.function.IntConsumer;
 ///
 /// Until then no placement becomes pinned, so no request fails after it was pinned.
 ///
-/// A pin with a size is admitted and is not checked again. [SizeDisputes] handles later reports.
+/// A pin with a size is admitted and is not checked again. [SizeDisputes] handles later reports,
+/// and [QuotaChecks] the requests that no fetch decides.
 ///
 /// Thread-safe.
 public final class FetchLimits {
@@ -64,6 +68,7 @@ public final class FetchLimits {
   private final PinStore store;
   private final ByteLimits quotas;
   private final SizeDisputes disputes;
+  private final QuotaChecks checks;
   private final IntConsumer onExceeded;
   private final Retentions retentions;
 
@@ -77,6 +82,7 @@ public final class FetchLimits {
       PinStore store,
       ByteLimits quotas,
       SizeDisputes disputes,
+      QuotaChecks checks,
       IntConsumer onExceeded,
       Retentions retentions,
       Clock clock) {
@@ -84,6 +90,7 @@ public final class FetchLimits {
     this.store = store;
     this.quotas = quotas;
     this.disputes = disputes;
+    this.checks = checks;
     this.onExceeded = onExceeded;
     this.retentions = retentions;
 
@@ -124,7 +131,7 @@ public final class FetchLimits {
       Pin pin = pins.get(report.cid());
       Placement placement = pin == null ? null : pin.placements().get(report.peer());
       if (pin == null
-          || check.undecided(pin).isEmpty()
+          || (check.undecided(pin).isEmpty() && check.awaitingRoot(pin).isEmpty())
           || (placement != null
               && (placement.status().isSettled() || !SizeDispute.isAssigned(placement)))) {
         continue;
@@ -151,14 +158,25 @@ public final class FetchLimits {
   ///
   /// @return one outcome per acknowledgement, in order
   public List<Outcome> acknowledge(List<Acknowledge> reports) {
-    return reports.stream().anyMatch(OverQuota::isReported) || quotas.areInUse()
-        ? QuotaPreconditions.retrying(reports, this::checkAndApply)
-        : applyUnlimited(reports);
+    List<Outcome> outcomes =
+        reports.stream().anyMatch(OverQuota::isReported) || quotas.areInUse()
+            ? QuotaPreconditions.retrying(reports, this::checkAndApply)
+            : applyUnlimited(reports);
+    for (int i = 0; i < outcomes.size(); i++) {
+      if (outcomes.get(i) instanceof Outcome.Done(Pin after, _, _) && after != null) {
+        checks.reported(after, reports.get(i));
+      }
+    }
+    return outcomes;
   }
 
   private List<Outcome> checkAndApply(List<Acknowledge> reports) {
     boolean stopped = reports.stream().anyMatch(OverQuota::isReported);
-    List<Cid> cids = reports.stream().filter(FetchLimits::endsFetch).map(Acknowledge::cid).toList();
+    List<Cid> cids =
+        reports.stream()
+            .filter(report -> endsFetch(report) || report.findings().rootBytes() > 0)
+            .map(Acknowledge::cid)
+            .toList();
     Batch batch = new Batch();
     List<Outcome> outcomes =
         quotas.reporting(
@@ -175,10 +193,29 @@ public final class FetchLimits {
     return outcomes;
   }
 
-  private static List<Acknowledge> conditional(List<Acknowledge> reports, Map<Cid, Pin> checked) {
+  private List<Acknowledge> conditional(List<Acknowledge> reports, Map<Cid, Pin> checked) {
     return reports.stream()
+        .map(report -> deferring(report, checked.get(report.cid())))
         .map(report -> QuotaPreconditions.unlessJoined(report, checked.get(report.cid())))
         .toList();
+  }
+
+  /// Names the owners whose requests a report would complete without a check of their size.
+  private Acknowledge deferring(Acknowledge report, @Nullable Pin pin) {
+    if (pin == null) {
+      return report;
+    }
+    SizeCheck check = new SizeCheck(quotas, retentions);
+    List<RequestRef> requests = new ArrayList<>(check.awaitingRoot(pin));
+    if (report.observation() == Observation.PINNED && !SizeRules.isMeasurement(report)) {
+      requests.addAll(check.undecided(pin));
+    }
+    if (requests.isEmpty() || wasImportedBeforeTheQuota(pin, requests)) {
+      return report;
+    }
+    Set<Integer> owners =
+        requests.stream().map(ref -> ref.id().payer()).collect(Collectors.toSet());
+    return report.with(Allocators.limiting(Objects.requireNonNull(report.allocator()), owners));
   }
 
   private static boolean endsFetch(Acknowledge report) {

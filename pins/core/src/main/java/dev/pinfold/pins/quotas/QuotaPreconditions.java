@@ -1,7 +1,9 @@
 package dev.pinfold.pins.quotas;
 
 import dev.pinfold.base.Problem;
+import dev.pinfold.model.Charges;
 import dev.pinfold.model.Pin;
+import dev.pinfold.model.PinMode;
 import dev.pinfold.pins.Command;
 import dev.pinfold.pins.Outcome;
 import dev.pinfold.pins.Submission;
@@ -27,13 +29,15 @@ public final class QuotaPreconditions {
 
   private QuotaPreconditions() {}
 
-  /// Returns a submission that the store rejects if the pin's size has grown since the check.
+  /// Returns a submission that the store rejects if the pin's size has grown since the check. If
+  /// the size is still unknown, the request is checked later.
   ///
   /// @param submission contains a [Command.Want]
   /// @param checked null if the pin did not exist
   public static Submission unlessGrown(Submission submission, @Nullable Pin checked) {
     Command.Want want = (Command.Want) submission.command();
-    long size = checked == null ? 0 : checked.size();
+    PinMode mode = want.spec().mode();
+    long size = Charges.expected(checked, mode);
     return new Submission(
         new Command.Want(
             want.cid(),
@@ -41,7 +45,9 @@ public final class QuotaPreconditions {
             want.keyed(),
             want.spec(),
             want.created(),
-            Allocators.requiring(want.allocator(), pin -> pin.size() <= size),
+            Allocators.requiring(
+                Allocators.limiting(want.allocator(), Set.of(want.id().owner())),
+                pin -> Charges.expected(pin, mode) <= size),
             want.expectedVersion()),
         submission.operation(),
         submission.audited());

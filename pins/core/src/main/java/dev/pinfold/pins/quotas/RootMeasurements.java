@@ -43,6 +43,7 @@ public final class RootMeasurements {
   private final PinStore store;
   private final Predicate<String> isAvailable;
   private final BiConsumer<String, Pin> check;
+  private final QuotaChecks quotas;
   private final Clock clock;
   private final Cache<Cid, Attempt> requested =
       Caffeine.newBuilder().maximumSize(REMEMBERED_MAX).build();
@@ -53,11 +54,13 @@ public final class RootMeasurements {
       PinStore store,
       Predicate<String> isAvailable,
       BiConsumer<String, Pin> check,
+      QuotaChecks quotas,
       Clock clock) {
     this.writer = writer;
     this.store = store;
     this.isAvailable = isAvailable;
     this.check = check;
+    this.quotas = quotas;
     this.clock = clock;
   }
 
@@ -80,12 +83,18 @@ public final class RootMeasurements {
     }
   }
 
-  /// Stores a holder's report if the size is unknown.
+  /// Stores a holder's report if the size is unknown, and checks the quotas that wait for it.
   public void record(String peer, Cid cid, long bytes) {
     Pin pin = store.pin(cid);
-    if (pin != null && DirectRules.lacksBlockSize(pin) && holds(peer, pin) && bytes <= pin.size()) {
+    if (pin == null || !holds(peer, pin)) {
+      return;
+    }
+    if (DirectRules.lacksBlockSize(pin) && (pin.size() == 0 || bytes <= pin.size())) {
       requested.invalidate(cid);
-      writer.applyVerdict(SizeRules.measure(cid, PinMode.DIRECT, bytes));
+      pin = writer.applyVerdict(SizeRules.measure(cid, PinMode.DIRECT, bytes));
+    }
+    if (pin != null) {
+      quotas.reported(pin, peer, 0, bytes);
     }
   }
 

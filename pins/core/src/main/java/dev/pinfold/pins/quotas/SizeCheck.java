@@ -9,6 +9,7 @@ import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.model.RequestId;
 import dev.pinfold.model.RequestRef;
 import dev.pinfold.pins.requests.Retentions;
+import dev.pinfold.pins.rules.AdmissionRules;
 import dev.pinfold.pins.rules.DirectRules;
 import dev.pinfold.pins.rules.SizeRules;
 import dev.pinfold.pins.usage.Usage;
@@ -17,6 +18,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -44,7 +46,8 @@ public final class SizeCheck {
     return pin.requests().stream().filter(ref -> ref.isActive() && ref.mode() == mode).toList();
   }
 
-  /// Returns the requests that a quota can still fail. There are none once the content is accepted.
+  /// Returns the requests that a quota can still fail at the end of a fetch. There are none once
+  /// the content is accepted. [QuotaChecks] decides the unchecked ones.
   public List<RequestRef> undecided(Pin pin) {
     if (pin.size() > 0 || pin.status() == PinStatus.PINNED || DirectRules.isNarrowing(pin)) {
       return List.of();
@@ -59,6 +62,7 @@ public final class SizeCheck {
         .filter(ref -> {
           ByteLimits.Limit limit = limits.limit(ref.id().payer());
           return limit.bytes() > 0
+              && !ref.unchecked()
               && pin.statusOf(ref) != PinStatus.PINNED
               && stored >= limit.sinceMillis();
         })
@@ -86,9 +90,32 @@ public final class SizeCheck {
     return bound;
   }
 
-  /// Returns the requests whose owners cannot keep content of this size.
+  /// Returns the unfinished direct requests with a quota whose root block has no size, and is not
+  /// checked at the end of a fetch.
+  List<RequestRef> awaitingRoot(Pin pin) {
+    Predicate<RequestRef> awaiting =
+        ref ->
+            ref.mode() == PinMode.DIRECT
+                && ref.isActive()
+                && !ref.id().isRetention()
+                && !ref.unchecked()
+                && pin.statusOf(ref) != PinStatus.PINNED;
+    if (pin.requests().kinds().stream().noneMatch(awaiting)
+        || !AdmissionRules.isMeasuredSeparately(pin, PinMode.DIRECT)) {
+      return List.of();
+    }
+    return pin.requests().stream()
+        .filter(awaiting.and(ref -> limits.limit(ref.owner()).bytes() > 0))
+        .toList();
+  }
+
+  /// Returns the [#undecided] requests whose owners cannot keep content of this size.
   public List<RequestRef> exceeding(Pin pin, long bytes) {
-    List<RequestRef> undecided = undecided(pin);
+    return exceeding(pin, undecided(pin), bytes);
+  }
+
+  /// Returns those of some requests whose owners cannot keep content of this size.
+  List<RequestRef> exceeding(Pin pin, List<RequestRef> undecided, long bytes) {
     Map<Integer, Long> charges = Charges.of(pin);
     Set<Integer> fitting = new HashSet<>();
     for (RequestRef request : undecided) {

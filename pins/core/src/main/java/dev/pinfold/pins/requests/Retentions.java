@@ -77,7 +77,6 @@ public final class Retentions {
   private final PinStore store;
   private final EvidenceRequests evidence;
   private final Supplier<Confirmations> confirmed;
-  private final Consumer<Cid> measureRoot;
   private final NameRecords names;
   private final Clock clock;
   private final Interval passes;
@@ -95,17 +94,16 @@ public final class Retentions {
   /// Retentions to check in the next step.
   private final Set<RequestId> due = ConcurrentHashMap.newKeySet();
 
-  /// @param measureRoot receives the pins whose block size, which the pass also lists, is unknown
+  private volatile Consumer<PinRequest> markers = _ -> {};
+
   public Retentions(
       PinWriter writer,
       PinStore store,
       EvidenceRequests evidence,
       Supplier<Confirmations> confirmed,
-      Consumer<Cid> measureRoot,
       NameRecords names,
       Clock clock) {
     this.names = names;
-    this.measureRoot = measureRoot;
     this.writer = writer;
     this.evidence = evidence;
     this.confirmed = confirmed;
@@ -114,6 +112,11 @@ public final class Retentions {
     this.passes = new Interval(clock, PASS_INTERVAL);
     this.pass = new Walk<>(store, Listing.requests(store, KeyRange.ALL, ALL), PAGE, clock);
     pass.end();
+  }
+
+  /// Replaces the listener for the [markers][RequestId#isMarker], which each pass also lists.
+  public void listenToMarkers(Consumer<PinRequest> next) {
+    markers = next;
   }
 
   /// Retains the root of `replaced`, and the roots that were retained for it, for `successor`. Call
@@ -432,11 +435,8 @@ public final class Retentions {
   }
 
   private void review(List<PinRequest> page) {
-    release(page.stream().filter(each -> !each.id().isBlockSize()).toList());
-    page.stream()
-        .filter(each -> each.id().isBlockSize() && each.id().blockBytes() == 0)
-        .map(PinRequest::cid)
-        .forEach(measureRoot);
+    release(page.stream().filter(each -> !each.id().isMarker()).toList());
+    page.stream().filter(each -> each.id().isMarker()).forEach(markers);
   }
 
   /// Releases the retentions that are no longer needed. The next pass retries a failed release.

@@ -4,8 +4,6 @@ import dev.pinfold.model.Charges;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinIntent;
 import dev.pinfold.model.PinMode;
-import dev.pinfold.model.PinRequest;
-import dev.pinfold.model.PinSpec;
 import dev.pinfold.model.PinType;
 import dev.pinfold.model.Placement;
 import dev.pinfold.model.PlacementStatus;
@@ -19,10 +17,8 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.UUID;
 import java.util.function.Supplier;
 
 /// The rules for direct requests that share a pin with recursive ones.
@@ -33,8 +29,8 @@ import java.util.function.Supplier;
 /// so.
 public final class DirectRules {
 
-  /// The metadata keys with which a retention names its successor. A block size names one that does
-  /// not exist, so an earlier release removes it after a downgrade.
+  /// The metadata keys with which a retention names its successor. A marker names one that does not
+  /// exist, so an earlier release removes it after a downgrade.
   public static final String SUCCESSOR_CID = "pinfold.replaced-by";
 
   public static final String SUCCESSOR_REQUEST = "pinfold.replaced-by-request";
@@ -158,11 +154,6 @@ public final class DirectRules {
         : change;
   }
 
-  private static RequestId id(Pin pin, long bytes) {
-    long tie = UUID.nameUUIDFromBytes(pin.cid().bytes()).getLeastSignificantBits();
-    return RequestId.ofBlockSize(Math.min(bytes, RequestId.BLOCK_BYTES_MAX), tie);
-  }
-
   private static Change recording(Change change, Pin pin, long bytes) {
     return Charges.rootSize(pin) == bytes ? change : change.with(withRootSize(pin, bytes, true));
   }
@@ -172,9 +163,7 @@ public final class DirectRules {
     Requests refs = old == null ? pin.requests() : pin.requests().without(old);
     boolean internal = bytes == 0 || (bytes > 0 && !asField);
     return pin.withRequests(
-            internal
-                ? refs.with(new RequestRef(id(pin, bytes), false, PinMode.DIRECT, 1, 1))
-                : refs)
+            internal ? refs.with(MarkerRequests.ref(MarkerRequests.blockSize(pin, bytes))) : refs)
         .withRootSize(internal ? 0 : Math.clamp(bytes, 0, RequestId.BLOCK_BYTES_MAX));
   }
 
@@ -185,41 +174,5 @@ public final class DirectRules {
   static Pin stored(Pin pin, boolean upgraded) {
     long bytes = Charges.rootSize(pin);
     return bytes > 0 && upgraded != pin.rootSize() > 0 ? withRootSize(pin, bytes, upgraded) : pin;
-  }
-
-  /// Adds the creation and the removal of the internal request to a change.
-  static Change withInternalRequests(Change change) {
-    Pin before = change.before();
-    Pin after = change.after();
-    RequestId old = before == null ? null : Charges.blockSize(before);
-    RequestId next = after == null ? null : Charges.blockSize(after);
-    if (Objects.equals(old, next)) {
-      return change;
-    }
-    List<PinRequest> put = new ArrayList<>(change.put());
-    List<PinRequest> removed = new ArrayList<>(change.removed());
-    if (before != null && old != null) {
-      removed.add(request(old, before));
-    }
-    if (after != null && next != null) {
-      put.add(request(next, after));
-    }
-    return new Change(before, after, put, removed, change.events(), change.outcome());
-  }
-
-  private static PinRequest request(RequestId id, Pin pin) {
-    PinSpec spec =
-        new PinSpec.Builder()
-            .name("size of the root block")
-            .mode(PinMode.DIRECT)
-            .replication(1, 1)
-            .metadata(
-                Map.of(
-                    SUCCESSOR_CID,
-                    pin.cid().toString(),
-                    SUCCESSOR_REQUEST,
-                    RequestId.of(0, id.owner(), id.uuid().getLeastSignificantBits()).toString()))
-            .build();
-    return new PinRequest(id, pin.cid(), false, spec, Instant.EPOCH, pin.status(), pin.version());
   }
 }

@@ -126,14 +126,18 @@ public final class PinRules {
     if (pin != null && (change.changesPin() || reviews)) {
       Pin next = DirectRules.stored(pin, isUpgraded);
       if (isUpgraded) {
-        Requests requests = StatusRules.restate(change, next, command).paged();
-        next = isSame(requests, next.requests()) ? next : next.withRequests(requests);
+        next = withRequests(next, AdmissionRules.mark(change, next, command));
+        next = withRequests(next, StatusRules.restate(change, next, command).paged());
       }
       if (!isSame(next, pin)) {
         change = change.with(next.with(next.placements(), next.status(), now, version));
       }
     }
-    return DirectRules.withInternalRequests(change);
+    return MarkerRequests.complete(change);
+  }
+
+  private static Pin withRequests(Pin pin, Requests requests) {
+    return isSame(requests, pin.requests()) ? pin : pin.withRequests(requests);
   }
 
   @SuppressWarnings("ReferenceEquality") // The rules return their argument if nothing changes.

@@ -183,7 +183,7 @@ final class RequestRules {
         || mine == null
         || request == null
         || mine.owner() != release.owner()
-        || mine.id().isBlockSize()) {
+        || mine.id().isMarker()) {
       throw PinRules.notPinned();
     }
     PinRules.checkVersion(release.expectedVersion(), request.version());

@@ -8,6 +8,7 @@ import dev.pinfold.model.PinStatus;
 import dev.pinfold.model.Placement;
 import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.model.RequestRef;
+import dev.pinfold.model.Requests;
 import dev.pinfold.pins.Allocator;
 import dev.pinfold.pins.Command.Acknowledge;
 import dev.pinfold.pins.Command.Observation;
@@ -19,6 +20,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /// The rules for the size of a pin. A peer's report can set an unknown size. Only a *verdict*,
@@ -68,11 +70,29 @@ public final class SizeRules {
   }
 
   /// Returns the verdict that [rejects][RequestRef#rejected] requests whose owners cannot add this
-  /// many bytes. It has no effect once the pin has a size or is pinned.
+  /// many bytes. Once the pin has a size or is pinned, it affects only unchecked requests.
   public static Acknowledge reject(
       Cid cid, List<RequestRef> requests, long bytes, Allocator allocator) {
-    String ids = requests.stream().map(ref -> ref.id().toString()).collect(Collectors.joining(" "));
-    return new Acknowledge(cid, SERVER, 0, Observation.FAILED, ids, bytes, allocator);
+    return new Acknowledge(cid, SERVER, 0, Observation.FAILED, ids(requests), bytes, allocator);
+  }
+
+  /// Returns the verdict that admits [unchecked][RequestRef#unchecked] requests. It has no effect
+  /// on a request whose size has grown since `checked` was read.
+  ///
+  /// @param requests at least one, all of the same mode
+  public static Acknowledge admit(Pin checked, List<RequestRef> requests, Allocator allocator) {
+    long bytes = Charges.expected(checked, requests.getFirst().mode());
+    return new Acknowledge(
+        checked.cid(), SERVER, 0, Observation.UNPINNED, ids(requests), bytes, allocator);
+  }
+
+  private static String ids(List<RequestRef> requests) {
+    return requests.stream().map(ref -> ref.id().toString()).collect(Collectors.joining(" "));
+  }
+
+  private static Predicate<RequestRef> listedIn(Acknowledge verdict) {
+    Set<String> ids = Set.of(verdict.error().split(" ", -1));
+    return ref -> ids.contains(ref.id().toString());
   }
 
   /// Returns the verdict that [narrows][DirectRules] a direct pin.
@@ -100,13 +120,10 @@ public final class SizeRules {
               List.of());
       case PINNED ->
           storeUnknown(pin, PinMode.valueOf(verdict.error()), verdict.size(), now, version);
-      case FAILED ->
-          pin.size() > 0 || pin.status() == PinStatus.PINNED
-              ? none
-              : rejectListed(pin, verdict, now, version);
+      case FAILED -> rejectListed(pin, verdict, now, version);
       case UNPINNING ->
           pin.mode() == PinMode.DIRECT ? DirectRules.narrow(none, pin, now, version) : none;
-      case UNPINNED -> none;
+      case UNPINNED -> admitListed(pin, verdict, now, version);
     };
   }
 
@@ -126,19 +143,39 @@ public final class SizeRules {
             : List.of(PinEvent.on(SERVER, PinEvent.Kind.CHANGED, PinEvent.UPLOADED, now)));
   }
 
+  private static Change admitListed(Pin pin, Acknowledge verdict, Instant now, long version) {
+    Predicate<RequestRef> admitted =
+        listedIn(verdict).and(ref -> Charges.expected(pin, ref.mode()) <= verdict.size());
+    Requests requests =
+        pin.requests().map(ref -> ref.unchecked() ? ref.withUnchecked(!admitted.test(ref)) : ref);
+    return requests.equals(pin.requests())
+        ? PinRules.unchanged(pin)
+        : PinRules.changed(
+            pin,
+            pin.withRequests(requests).with(pin.placements(), pin.status(), now, version),
+            List.of());
+  }
+
   private static Change rejectListed(Pin pin, Acknowledge verdict, Instant now, long version) {
-    Set<String> ids = Set.of(verdict.error().split(" ", -1));
+    boolean undecided = pin.size() == 0 && pin.status() != PinStatus.PINNED;
+    Predicate<RequestRef> listed = listedIn(verdict);
     List<PinEvent> events = new ArrayList<>();
     Pin left =
         OverQuota.reject(
             pin,
-            ref -> ids.contains(ref.id().toString()),
+            ref ->
+                (ref.unchecked() || (undecided && pin.statusOf(ref) != PinStatus.PINNED))
+                    && listed.test(ref),
             OverQuota.error(verdict.size()),
             now,
             events);
+    if (events.isEmpty()) {
+      return PinRules.unchanged(pin);
+    }
     Pin after =
         PlacementRules.place(
-            left,
+            // The size of content that no request keeps is not stored.
+            left.isReleased() ? left.withSize(0) : left,
             Objects.requireNonNull(verdict.allocator()),
             null,
             PlacementRules.Retry.NONE,
@@ -156,11 +193,10 @@ public final class SizeRules {
   /// Content with a size is admitted, so the peers that a quota has held back pin it again.
   private static Pin sized(Pin pin, long bytes, Instant now, long version) {
     SortedMap<String, Placement> placements = new TreeMap<>(pin.placements());
-    placements.replaceAll(
-        (_, placement) ->
-            OverQuota.hasFailed(placement) || awaitsSize(placement)
-                ? Placement.assigned(PlacementStatus.QUEUED, version, now)
-                : NoSpace.resumed(placement, now));
+    placements.replaceAll((_, placement) ->
+        OverQuota.hasFailed(placement) || awaitsSize(placement)
+            ? Placement.assigned(PlacementStatus.QUEUED, version, now)
+            : NoSpace.resumed(placement, now));
     return pin.withSize(bytes)
         .with(placements, PlacementRules.status(pin, placements), now, version);
   }

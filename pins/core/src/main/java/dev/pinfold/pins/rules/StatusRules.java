@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 ///   is.
 /// - A request that is `failed` beside running attempts stays so until it is pinned, repeated or
 ///   recovered.
+/// - An [unchecked][RequestRef#unchecked] request is `pinning` in place of `pinned`.
 ///
 /// A request stores its status only if it can differ from that of the pin.
 final class StatusRules {
@@ -120,14 +121,17 @@ final class StatusRules {
     if (after.isSharded()) {
       return after.status();
     }
-    if (wasPinned && hasReplica(after.placementsFor(request.mode()).values())) {
+    if (wasPinned
+        && !request.unchecked()
+        && hasReplica(after.placementsFor(request.mode()).values())) {
       return PinStatus.PINNED;
     }
     PinStatus status =
         PinStatus.of(
             replicas(after, request), Math.max(1, request.replicationMin()), PinStatus.QUEUED);
     if (status == PinStatus.PINNED) {
-      return topology == null && request.label() != null && !isOnlyClassPinned()
+      return request.unchecked()
+              || (topology == null && request.label() != null && !isOnlyClassPinned())
           ? PinStatus.PINNING
           : status;
     }

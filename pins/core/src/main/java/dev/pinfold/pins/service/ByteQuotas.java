@@ -219,7 +219,9 @@ public final class ByteQuotas {
                   List<@Nullable Pin> pins = PinBatches.abridged(store, cids);
                   // Content of unknown size adds no bytes yet, so such requests need not wait for
                   // each other.
-                  return pins.stream().allMatch(pin -> pin == null || pin.size() == 0)
+                  return pins.stream()
+                          .allMatch(
+                              pin -> pin == null || (pin.size() == 0 && Charges.rootSize(pin) <= 0))
                       ? write.apply(pins)
                       : limits.exclusively(
                           List.of(owner.number()),
@@ -251,7 +253,7 @@ public final class ByteQuotas {
     for (Pin pin : before) {
       if (pin != null && mayStoreRootBlock(pin)) {
         pin.requests().stream()
-            .filter(ref -> ref.isActive() && ref.mode() == PinMode.DIRECT)
+            .filter(ref -> ref.isActive() && !ref.unchecked() && ref.mode() == PinMode.DIRECT)
             .forEach(ref -> blockBytes.put(ref.id(), Charges.expected(pin, PinMode.DIRECT)));
       }
     }
@@ -378,6 +380,7 @@ public final class ByteQuotas {
       boolean isAccepted =
           pin != null
               && Charges.covers(pin, owner.number(), wish.spec().mode())
+              && unchecked(owner, pin, wish.spec().mode()).isEmpty()
               && !check.owners(pin).contains(owner.number());
       long stored = Charges.expected(pin, wish.spec().mode());
       long bytes = (stored > 0 ? stored : roots.get(i).bytes()) - Charges.of(pin, owner.number());
@@ -391,6 +394,13 @@ public final class ByteQuotas {
     }
   }
 
+  private static List<RequestRef> unchecked(Owner owner, Pin pin, PinMode mode) {
+    return pin.requests().ofPayer(owner.number()).stream()
+        .filter(ref -> ref.unchecked() && ref.mode() == mode)
+        .toList();
+  }
+
+  /// Stores the sizes of an upload, and admits the owner's requests that were waiting for them.
   private void storeSizes(Owner owner, List<PinService.Measured> roots) {
     List<UploadedSize> sizes =
         roots.stream()
@@ -399,9 +409,16 @@ public final class ByteQuotas {
                 new UploadedSize(root.wish().cid(), root.wish().spec().mode(), root.bytes()))
             .distinct()
             .toList();
-    QuotaPreconditions.retrying(sizes, remaining -> storeSizesOnce(owner, remaining)).stream()
-        .filter(outcome -> !(outcome instanceof Outcome.Stale))
-        .forEach(Outcome::orThrow);
+    List<Outcome> outcomes =
+        QuotaPreconditions.retrying(sizes, remaining -> storeSizesOnce(owner, remaining));
+    for (int i = 0; i < sizes.size(); i++) {
+      Pin pin = outcomes.get(i) instanceof Outcome.Stale ? null : outcomes.get(i).orThrow().pin();
+      List<RequestRef> waiting =
+          pin == null ? List.of() : unchecked(owner, pin, sizes.get(i).mode());
+      if (pin != null && !waiting.isEmpty()) {
+        writer.applyVerdict(SizeRules.admit(pin, waiting, writer.allocator()));
+      }
+    }
   }
 
   /// A verdict has no effect on a pin that has the size already.

@@ -897,7 +897,7 @@ public final class PinService {
   public List<Outcome> evict(Pin pin) {
     return writer.apply(
         pin.requests().stream()
-            .filter(ref -> !ref.id().isBlockSize())
+            .filter(ref -> !ref.id().isMarker())
             .map(ref ->
                 Submission.of(
                     new Command.Release(

@@ -3,6 +3,7 @@ package dev.pinfold.pins.service;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.ReadCache;
 import dev.pinfold.pins.Registry;
+import dev.pinfold.pins.assessment.ReplicaCheck;
 import dev.pinfold.pins.background.Pacer;
 import dev.pinfold.pins.classes.ClassAlerts;
 import dev.pinfold.pins.classes.OwnerClasses;
@@ -11,6 +12,7 @@ import dev.pinfold.pins.health.HealthMonitor;
 import dev.pinfold.pins.names.NameRecords;
 import dev.pinfold.pins.quotas.ByteLimits;
 import dev.pinfold.pins.quotas.FetchLimits;
+import dev.pinfold.pins.quotas.QuotaChecks;
 import dev.pinfold.pins.quotas.Quotas;
 import dev.pinfold.pins.quotas.Reservations;
 import dev.pinfold.pins.quotas.RootMeasurements;
@@ -30,6 +32,7 @@ import dev.pinfold.pins.work.PinWriter;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.List;
 
 /// The services of one store. [#over] is the only place that wires them together, and none of them
 /// starts a thread.
@@ -89,6 +92,32 @@ public record Services(
     // The side of the owners.
     SpecRules specs = new SpecRules(settings.replicationMin(), settings.replicationMax());
     OwnerClasses classes = new OwnerClasses(registry, peers::classes, specs, clock);
+    EvidenceRequests evidence =
+        new EvidenceRequests(
+            arrivals, peers::confirmations, peers.checks()::requestUnlessPending, clock);
+    Retentions retentions =
+        new Retentions(
+            writer, store, evidence, peers::confirmations, new NameRecords(registry), clock);
+    writer.listen(retentions::pinChanged);
+    Reservations uploads = new Reservations(registry, clock);
+    ByteLimits limits = new ByteLimits(registry, store, uploads, clock);
+    QuotaEvents quotaEvents = new QuotaEvents();
+    QuotaFailures quotaFailures = new QuotaFailures(registry, clock);
+    ByteQuotas byteQuotas =
+        new ByteQuotas(limits, uploads, registry, store, quotaEvents, writer, retentions);
+    QuotaChecks quotaChecks =
+        new QuotaChecks(
+            writer,
+            store,
+            limits,
+            retentions,
+            peers::isAvailable,
+            (peer, pin) -> {
+              peers.checks().requestUnlessPending(new ReplicaCheck(peer, false), List.of(pin));
+              arrivals.requestHeartbeat(peer);
+            },
+            byteQuotas::report,
+            clock);
     RootMeasurements roots =
         new RootMeasurements(
             writer,
@@ -98,26 +127,15 @@ public record Services(
               peers.checks().request(peer, pin.cid(), pin.mode());
               arrivals.requestHeartbeat(peer);
             },
+            quotaChecks,
             clock);
-    EvidenceRequests evidence =
-        new EvidenceRequests(
-            arrivals, peers::confirmations, peers.checks()::requestUnlessPending, clock);
-    Retentions retentions =
-        new Retentions(
-            writer,
-            store,
-            evidence,
-            peers::confirmations,
-            roots::request,
-            new NameRecords(registry),
-            clock);
-    writer.listen(retentions::pinChanged);
-    Reservations uploads = new Reservations(registry, clock);
-    ByteLimits limits = new ByteLimits(registry, store, uploads, clock);
-    QuotaEvents quotaEvents = new QuotaEvents();
-    QuotaFailures quotaFailures = new QuotaFailures(registry, clock);
-    ByteQuotas byteQuotas =
-        new ByteQuotas(limits, uploads, registry, store, quotaEvents, writer, retentions);
+    retentions.listenToMarkers(marker -> {
+      if (marker.id().isQuotaCheck()) {
+        quotaChecks.review(marker.cid());
+      } else if (marker.id().blockBytes() == 0) {
+        roots.request(marker.cid());
+      }
+    });
     PinService pins =
         new PinService(
             store,
@@ -166,7 +184,15 @@ public record Services(
             new SpaceEstimates(
                 store, writer, registry, peers.fleet(mark), reconciler.triggers()::visitAll, clock),
             disputes,
-            new FetchLimits(writer, store, limits, disputes, byteQuotas::report, retentions, clock),
+            new FetchLimits(
+                writer,
+                store,
+                limits,
+                disputes,
+                quotaChecks,
+                byteQuotas::report,
+                retentions,
+                clock),
             roots,
             retentions,
             reconciler,

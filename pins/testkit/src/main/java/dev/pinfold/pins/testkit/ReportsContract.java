@@ -15,9 +15,11 @@ import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.model.RequestId;
 import dev.pinfold.pins.Command;
 import dev.pinfold.pins.Command.Observation;
+import dev.pinfold.pins.Findings;
 import dev.pinfold.pins.ReadCache;
 import dev.pinfold.pins.service.Owner;
 import dev.pinfold.pins.service.Peer;
+import dev.pinfold.pins.service.PinService;
 import dev.pinfold.pins.service.Quota;
 import dev.pinfold.pins.service.ServiceSettings;
 import dev.pinfold.pins.service.Services;
@@ -346,13 +348,202 @@ abstract class ReportsContract extends ContractSection {
 
   @Test
   void lateSizeIsBilledAndDoesNotFailARequestThatWasPinned() {
+    RequestId id = want(unlimited, on(1, 1));
+    pinned("a", 0);
+    services.byteQuotas().set(unlimited, QUOTA);
+    RequestId second = want(unlimited, on(1, 1));
+    pinned("a", HUGE);
+    pass(600);
+
+    assertEquals(PinStatus.PINNED, request(id).status());
+    assertEquals(PinStatus.PINNED, request(second).status());
+    assertEquals(HUGE, billed(unlimited));
+  }
+
+  @Test
+  void requestWhosePeerCannotMeasureWaitsForTheSize() {
     RequestId id = want(limited, on(1, 1));
     pinned("a", 0);
     pass(600);
     pinned("a", 0);
+    assertEquals(PinStatus.PINNING, request(id).status());
+
     pinned("a", HUGE);
-    assertEquals(PinStatus.PINNED, request(id).status());
-    assertEquals(HUGE, billed(limited));
+    assertOutcome(id, PinStatus.FAILED, 0);
+  }
+
+  @Test
+  void requestForAnUnmeasuredPinIsPinnedOnceItsSizeFits() {
+    RequestId other = pinnedWithoutSize(1);
+    RequestId id = want(limited, on(1, 1));
+    assertOutcome(id, PinStatus.PINNING, 0);
+
+    pinned("a", QUOTA);
+
+    assertOutcome(id, PinStatus.PINNED, QUOTA);
+    assertEquals(PinStatus.PINNED, request(other).status());
+    assertEquals(2, pin(cid).requests().size());
+  }
+
+  @Test
+  void requestForAnUnmeasuredPinFailsAfterTwoReportsAndChangesNoOtherRequest() {
+    RequestId other = pinnedWithoutSize(2);
+    Map<String, Placement> placements = pin(cid).placements();
+    RequestId id = want(limited, on(1, 1));
+
+    pinned("a", HUGE);
+    assertOutcome(id, PinStatus.PINNING, 0);
+    assertEquals(HUGE, billed(unlimited));
+    pinned("b", HUGE);
+
+    assertOutcome(id, PinStatus.FAILED, 0);
+    assertEquals(PinStatus.PINNED, request(other).status());
+    assertEquals(placements, pin(cid).placements());
+    assertEquals(2, pin(cid).requests().size());
+  }
+
+  @Test
+  void falseSizeDoesNotFailARequestForAnUnmeasuredPin() {
+    pinnedWithoutSize(2);
+    RequestId id = want(limited, on(1, 1));
+
+    pinned("a", HUGE);
+    pinned("b", SIZE);
+
+    assertOutcome(id, PinStatus.PINNED, SIZE);
+  }
+
+  @Test
+  void newServerRequestsTheMeasurementAgainAndDecidesWithoutASecondReport() {
+    pinnedWithoutSize(2);
+    RequestId id = want(limited, on(1, 1));
+    for (int i = 0; i < 2; i++) {
+      startServer();
+      pass(10);
+      assertEquals(
+          Set.of(cid), Objects.requireNonNull(services.work().takeChecks("b")).cids().keySet());
+    }
+
+    pinned("a", HUGE);
+    startServer();
+    pass(10);
+    assertOutcome(id, PinStatus.PINNING, 0);
+    pass(240);
+
+    assertOutcome(id, PinStatus.FAILED, 0);
+  }
+
+  @Test
+  void waitingRequestIsPinnedWhenItsQuotaIsRemoved() {
+    pinnedWithoutSize(1);
+    RequestId id = want(limited, on(1, 1));
+
+    services.byteQuotas().set(limited, 0);
+    pass(10);
+
+    assertOutcome(id, PinStatus.PINNED, 0);
+  }
+
+  @Test
+  void changeRepetitionAndRetentionOfAWaitingRequestWaitToo() {
+    pinnedWithoutSize(1);
+    RequestId replaced = want(limited, on(1, 1));
+    services.pins().replace(limited, replaced, Samples.v1(1), on(1, 1), null);
+    Wish keyed = Wish.of(cid, on(1, 1), true);
+    services.pins().want(limited, keyed);
+    RequestId id = Objects.requireNonNull(services.pins().want(limited, keyed).request()).id();
+    assertOutcome(id, PinStatus.PINNING, 0);
+
+    pinned("a", HUGE);
+
+    assertOutcome(id, PinStatus.FAILED, 0);
+  }
+
+  @Test
+  void removalOfAWaitingRequestRemovesItsMarker() {
+    pinnedWithoutSize(1);
+    RequestId id = want(limited, on(1, 1));
+
+    services.pins().release(limited, List.of(Withdrawal.of(cid, id))).getFirst().orThrow();
+
+    assertEquals(1, pin(cid).requests().size());
+    Invariants.check(store);
+  }
+
+  @Test
+  void uploadAdmitsTheWaitingRequestOfItsOwner() {
+    pinnedWithoutSize(1);
+    RequestId id = want(limited, on(1, 1));
+
+    services
+        .pins()
+        .wantAll(limited, List.of(new PinService.Measured(Wish.of(cid, on(1, 1), false), SIZE)));
+
+    assertOutcome(id, PinStatus.PINNED, SIZE);
+  }
+
+  @Test
+  void directRequestsOnARecursivePinAreCheckedAgainstTheRootBlockOneByOne() {
+    List<RequestId> ids = new ArrayList<>();
+    for (int i = 0; i < 2; i++) {
+      cid = Samples.v0(i);
+      want(unlimited, on(1, 1));
+      pinned("a", HUGE);
+      ids.add(want(limited, direct()));
+      assertOutcome(ids.getLast(), PinStatus.PINNING, 0);
+    }
+
+    services.work().rootMeasured("a", Samples.v0(0), QUOTA);
+    services.work().rootMeasured("a", Samples.v0(1), 1);
+
+    assertOutcome(ids.getFirst(), PinStatus.PINNED, QUOTA);
+    assertOutcome(ids.getLast(), PinStatus.FAILED, QUOTA);
+    assertEquals(2 * HUGE, billed(unlimited));
+  }
+
+  @Test
+  void rootOfAnUnfinishedFetchIsCheckedInEitherOrderOfTheRequests() {
+    for (boolean directFirst : List.of(true, false)) {
+      cid = Samples.v0(++cids);
+      RequestId first = directFirst ? want(limited, direct()) : want(unlimited, on(1, 1));
+      RequestId second = directFirst ? want(unlimited, on(1, 1)) : want(limited, direct());
+
+      rootPinned("a", QUOTA + 1);
+
+      assertOutcome(directFirst ? first : second, PinStatus.FAILED, 0);
+      assertEquals(PinStatus.PINNING, request(directFirst ? second : first).status());
+    }
+    cid = Samples.v0(0);
+    want(unlimited, on(1, 1));
+    RequestId id = want(limited, direct());
+    rootPinned("a", SIZE);
+    assertOutcome(id, PinStatus.PINNED, SIZE);
+  }
+
+  private static PinSpec direct() {
+    return on(1, 1).toBuilder().mode(PinMode.DIRECT).build();
+  }
+
+  private RequestId pinnedWithoutSize(int copies) {
+    RequestId id = want(unlimited, on(copies, copies));
+    PEERS.subList(0, copies).forEach(peer -> pinned(peer, 0));
+    return id;
+  }
+
+  private void rootPinned(String peer, long bytes) {
+    long epoch = placement(cid, peer).epoch();
+    Findings root = new Findings(Findings.Hashed.NO, false, false, false, bytes);
+    services
+        .work()
+        .acknowledge(
+            List.of(
+                new Command.Acknowledge(cid, peer, epoch, Observation.PINNING, "", 0, null, root)));
+  }
+
+  private void assertOutcome(RequestId id, PinStatus status, long billedBytes) {
+    assertEquals(status, request(id).status());
+    assertEquals(billedBytes, billed(limited));
+    Invariants.check(store);
   }
 
   @Test

@@ -96,11 +96,10 @@ final class Accounts {
           .flatMap(request -> Stream.concat(Stream.of(request), request.replaced().stream()))
           .forEach(request -> world.classes.requesting(HEIR, request.root(), request.spec()));
     }
-    world.servers.call(
-        services ->
-            handOver
-                ? services.departures().handOver(owner, HEIR)
-                : services.departures().remove(owner, true));
+    world.servers.call(services ->
+        handOver
+            ? services.departures().handOver(owner, HEIR)
+            : services.departures().remove(owner, true));
     for (int seconds = 0;
         world.servers.call(services -> services.owners().find(owner)) != null;
         seconds += 5) {
@@ -144,11 +143,10 @@ final class Accounts {
   }
 
   private void update() {
-    allowances.replaceAll(
-        (holding, old) ->
-            Math.max(
-                limit(holding.owner),
-                world.swarm.everPinned.containsKey(holding.root.cid()) ? old : 0));
+    allowances.replaceAll((holding, old) ->
+        Math.max(
+            limit(holding.owner),
+            world.swarm.everPinned.containsKey(holding.root.cid()) ? old : 0));
     for (String owner : quotas.keySet()) {
       if (bytes(requested(owner)) > limit(owner)) {
         overdrawn.add(owner);
@@ -177,14 +175,12 @@ final class Accounts {
     return allowances.keySet().stream()
         .filter(holding -> holding.root.cid().equals(root.cid()))
         .map(Holding::owner)
-        .anyMatch(
-            owner ->
-                overdrawn.contains(owner)
-                    || (!owner.equals(HEIR)
-                        && requested(owner)
-                            .anyMatch(
-                                other ->
-                                    !other.cid().equals(root.cid()) && world.lies.isAbout(other))));
+        .anyMatch(owner ->
+            overdrawn.contains(owner)
+                || (!owner.equals(HEIR)
+                    && requested(owner)
+                        .anyMatch(other ->
+                            !other.cid().equals(root.cid()) && world.lies.isAbout(other))));
   }
 
   /// Adds up sizes. A CID counts once, with its largest request.
@@ -233,16 +229,9 @@ final class Accounts {
     }
   }
 
-  /// A direct request that joins a recursive pin is accepted before its block is measured.
-  private boolean isMeasuredLate(Block root) {
-    return root.direct()
-        && allowances.keySet().stream().anyMatch(holding -> holding.root.equals(root.whole()));
-  }
-
   /// The root that was stored last must have fitted together with all the others.
   private void checkQuota(String owner, Stream<Clients.Accepted> requests, int factor) {
-    List<Block> roots =
-        kept(requests).filter(root -> !world.lies.isAbout(root) && !isMeasuredLate(root)).toList();
+    List<Block> roots = kept(requests).filter(root -> !world.lies.isAbout(root)).toList();
     long allowed =
         factor
             * roots.stream().mapToLong(root -> allowance(new Holding(owner, root))).max().orElse(0);
@@ -259,11 +248,10 @@ final class Accounts {
     ToLongFunction<Block> stored = root -> storedAt(new Holding(owner, root));
     Block last = roots.stream().max(Comparator.comparingLong(stored)).orElse(null);
     return roots.stream()
-        .filter(
-            root ->
-                world.settings.servers() == 1
-                    || root.equals(last)
-                    || stored.applyAsLong(last) - stored.applyAsLong(root) > COMMIT);
+        .filter(root ->
+            world.settings.servers() == 1
+                || root.equals(last)
+                || stored.applyAsLong(last) - stored.applyAsLong(root) > COMMIT);
   }
 
   private long storedAt(Holding holding) {
@@ -288,10 +276,7 @@ final class Accounts {
       List<Block> certain =
           kept(withRetained(owner))
               .filter(root -> !world.lies.isAbout(root) || world.convergence.honestCopies(root) > 1)
-              .filter(
-                  root ->
-                      !isMeasuredLate(root)
-                          || (world.convergence.hasCopyOfPin(root) && !world.lies.isAbout(root)))
+              .filter(root -> !(world.lies.isAbout(root) && sharesRecursivePin(root)))
               .toList();
       List<Block> possible =
           requests(owner).flatMap(world.convergence::kept).map(Clients.Accepted::root).toList();
@@ -304,6 +289,12 @@ final class Accounts {
             possible.stream().filter(root -> classes(owner, root).contains(name)).toList());
       }
     }
+  }
+
+  /// One holder measures the block of a direct request that joins a recursive pin.
+  private boolean sharesRecursivePin(Block root) {
+    return root.direct()
+        && allowances.keySet().stream().anyMatch(holding -> holding.root.equals(root.whole()));
   }
 
   private long largestBill(Block root) {
@@ -348,17 +339,15 @@ final class Accounts {
     }
     world.servers.setClock(Duration.ofDays(LATER_DAYS + 2).toNanos());
     world.servers.closeDays();
-    kept.forEach(
-        (account, bytes) -> {
-          for (int i = 1; i <= LATER_DAYS; i++) {
-            UsageDay day = day(account, today.plusDays(i));
-            if (!day.byteSeconds()
-                .equals(BigInteger.valueOf(bytes * Duration.ofDays(1).toSeconds()))) {
-              throw new Violation(
-                  "ledger", account + " keeps " + bytes + " bytes, but is billed " + day);
-            }
-          }
-        });
+    kept.forEach((account, bytes) -> {
+      for (int i = 1; i <= LATER_DAYS; i++) {
+        UsageDay day = day(account, today.plusDays(i));
+        if (!day.byteSeconds().equals(BigInteger.valueOf(bytes * Duration.ofDays(1).toSeconds()))) {
+          throw new Violation(
+              "ledger", account + " keeps " + bytes + " bytes, but is billed " + day);
+        }
+      }
+    });
   }
 
   private LocalDate today() {
@@ -371,14 +360,13 @@ final class Accounts {
 
   private UsageDay day(Account account, LocalDate day) {
     UsageLedger.Breakdown all =
-        world.servers.call(
-            services ->
-                ledger()
-                    .breakdown(
-                        services.owners().require(account.owner).number(),
-                        day,
-                        day,
-                        ledger().progress()));
+        world.servers.call(services ->
+            ledger()
+                .breakdown(
+                    services.owners().require(account.owner).number(),
+                    day,
+                    day,
+                    ledger().progress()));
     List<UsageDay> days =
         account.storageClass.isEmpty()
             ? all.total()

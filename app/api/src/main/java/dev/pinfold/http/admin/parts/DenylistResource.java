@@ -225,7 +225,7 @@ public record DenylistResource(
   }
 
   private static Stream<RequestId> requests(Pin pin) {
-    return pin.requests().stream().map(RequestRef::id).filter(id -> !id.isBlockSize());
+    return pin.requests().stream().map(RequestRef::id).filter(id -> !id.isMarker());
   }
 
   private List<String> owners(Pin pin) {

@@ -30,6 +30,7 @@ import dev.pinfold.pins.Outcome;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.clock.ConfirmedClock;
 import dev.pinfold.pins.hosts.PeerGateways;
+import dev.pinfold.pins.rules.AdmissionRules;
 import dev.pinfold.pins.rules.DirectRules;
 import dev.pinfold.pins.service.Assignment;
 import dev.pinfold.pins.service.ByteQuotas;
@@ -616,13 +617,19 @@ public final class AgentResource {
   private static void verified(Command.Verify verify, Outcome outcome, JsonWriter json) {
     json.beginObject().text("cid", verify.cid().toString()).text("result", result(verify, outcome));
     // An adopted replica has no acknowledgement that could contradict another holder's size.
-    if (outcome instanceof Outcome.Done(Pin pin, _, _)
-        && pin != null
-        && pin.size() > 0
-        && pin.mode() == PinMode.RECURSIVE) {
+    // A quota that waits for a size needs the measurement after a requested check too.
+    if (outcome instanceof Outcome.Done(Pin pin, _, _) && pin != null) {
+      boolean awaited =
+          AdmissionRules.hasUnchecked(pin)
+              && verify.findings().direct() == (pin.mode() == PinMode.DIRECT);
       Placement own = pin.placements().get(verify.peer());
-      if (own != null && own.status() == PlacementStatus.PINNED) {
+      if (own != null
+          && own.status() == PlacementStatus.PINNED
+          && (awaited || (pin.size() > 0 && pin.mode() == PinMode.RECURSIVE))) {
         json.number("measure", own.epoch());
+        if (awaited) {
+          json.bool("awaited", true);
+        }
       }
     }
     json.endObject();

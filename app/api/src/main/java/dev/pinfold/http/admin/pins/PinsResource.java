@@ -183,7 +183,7 @@ public final class PinsResource {
                 judged,
                 // Read one by one while they are written.
                 pin.requests().stream()
-                    .filter(ref -> !ref.id().isBlockSize())
+                    .filter(ref -> !ref.id().isMarker())
                     .limit(REQUESTS_TOLD)
                     .map(ref -> store.request(ref.id()))
                     .filter(Objects::nonNull),
