@@ -2,6 +2,7 @@ package dev.pinfold.agent;
 
 import dev.pinfold.agent.pool.PoolMonitor;
 import dev.pinfold.agent.pool.ZfsDataset;
+import dev.pinfold.agent.protocol.Acknowledgement;
 import dev.pinfold.agent.protocol.Coordinator;
 import dev.pinfold.agent.protocol.Export;
 import dev.pinfold.agent.protocol.GarbageCollection;
@@ -337,7 +338,8 @@ public final class Agent implements AutoCloseable {
                       random,
                       verified,
                       filter)
-                  .observedBy(otherPins.denialCheck(verified::invalidate)));
+                  .observedBy(otherPins.denialCheck(verified::invalidate))
+                  .observedBy(new ExcessReporter()));
       if (result.adopted() > 0) {
         scrubber.expectUnhashed();
         sizes.requestScan();
@@ -358,6 +360,16 @@ public final class Agent implements AutoCloseable {
 
   private boolean isWorkingOn(String cid) {
     return table.has(cid) || outbox.has(cid);
+  }
+
+  /// Reports the pins over a quota whose unpin was lost. The response orders it again.
+  private final class ExcessReporter implements Verification.Observer {
+    @Override
+    public void excess(String cid, long epoch) {
+      if (!isWorkingOn(cid)) {
+        outbox.add(new Acknowledgement(cid, epoch, Acknowledgement.State.PINNED, null, null));
+      }
+    }
   }
 
   private boolean isAdoptable(Placement placement) {

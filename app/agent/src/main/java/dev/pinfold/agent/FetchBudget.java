@@ -6,11 +6,14 @@ import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /// Shares an owner's remaining quota among its unfinished fetches on this daemon. The blocks of a
-/// failed attempt stay on disk, so they count until the item is pinned or unpinned.
+/// failed attempt stay on disk, so they count until the item is pinned or unpinned, or until the
+/// fetch has stalled. A fetch without a source would otherwise block the others for as long as it
+/// is retried.
 ///
 /// The owner's oldest fetch is bound only by its own limit. Otherwise two fetches that each fit
 /// could stop each other forever.
@@ -24,12 +27,26 @@ final class FetchBudget {
   /// The daemon reports every half second, unless it is too old or waits for its pin lock.
   private static final Duration FIRST_REPORT = Duration.ofSeconds(2);
 
+  /// A fetch has stalled if its bytes have not grown for this long, in any number of attempts.
+  private static final Duration STALL = Duration.ofMinutes(5);
+
   /// The server does not announce that it has given up an item.
   private static final Duration KEPT = Duration.ofHours(1);
 
   private static final int FETCHES_MAX = 10_000;
 
-  private record Fetch(int owner, long bytes, boolean starting, long nanos) {
+  /// @param nanos the time of the last start, progress report or end
+  /// @param grownNanos the time at which `bytes` last increased
+  private record Fetch(int owner, long bytes, boolean starting, long nanos, long grownNanos) {
+    Fetch after(long total) {
+      long now = System.nanoTime();
+      return new Fetch(owner, Math.max(bytes, total), false, now, total > bytes ? now : grownNanos);
+    }
+
+    boolean hasStalled() {
+      return System.nanoTime() - grownNanos >= STALL.toNanos();
+    }
+
     boolean isOlderThan(Duration age) {
       return System.nanoTime() - nanos >= age.toNanos();
     }
@@ -58,10 +75,11 @@ final class FetchBudget {
           e);
     }
     check(item);
-    Fetch earlier = fetches.get(item.cid());
-    fetches.put(
+    long now = System.nanoTime();
+    fetches.merge(
         item.cid(),
-        new Fetch(item.owner(), earlier == null ? 0 : earlier.bytes(), true, System.nanoTime()));
+        new Fetch(item.owner(), 0, true, now, now),
+        (old, _) -> new Fetch(item.owner(), old.bytes(), true, now, old.grownNanos()));
     if (fetches.size() > FETCHES_MAX) {
       fetches.pollFirstEntry();
     }
@@ -92,9 +110,7 @@ final class FetchBudget {
   }
 
   private void record(String cid, long bytes) {
-    fetches.computeIfPresent(
-        cid,
-        (_, old) -> new Fetch(old.owner(), Math.max(old.bytes(), bytes), false, System.nanoTime()));
+    fetches.computeIfPresent(cid, (_, old) -> old.after(bytes));
     notifyAll();
   }
 
@@ -109,14 +125,18 @@ final class FetchBudget {
   }
 
   private boolean isOldest(WorkItem item) {
-    return fetches.entrySet().stream()
-        .filter(entry -> entry.getValue().owner() == item.owner())
-        .limit(1)
-        .anyMatch(entry -> entry.getKey().equals(item.cid()));
+    return counted(item).limit(1).anyMatch(entry -> entry.getKey().equals(item.cid()));
   }
 
   private long fetched(WorkItem item) {
-    return of(item).mapToLong(Fetch::bytes).sum();
+    return counted(item).mapToLong(entry -> entry.getValue().bytes()).sum();
+  }
+
+  /// Returns an item's own fetch and those of its owner that have not stalled, the oldest first.
+  private Stream<Map.Entry<String, Fetch>> counted(WorkItem item) {
+    return fetches.entrySet().stream()
+        .filter(entry -> entry.getValue().owner() == item.owner())
+        .filter(entry -> !entry.getValue().hasStalled() || entry.getKey().equals(item.cid()));
   }
 
   private Stream<Fetch> of(WorkItem item) {

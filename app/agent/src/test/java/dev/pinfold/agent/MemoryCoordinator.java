@@ -119,12 +119,11 @@ final class MemoryCoordinator implements Coordinator {
 
   /// Queues a CID that failed, at the same epoch.
   void retry(String cid) {
-    locked(
-        () -> {
-          Entry entry = entries.get(cid);
-          entry.status = queued(entry.item);
-          entry.leased = false;
-        });
+    locked(() -> {
+      Entry entry = entries.get(cid);
+      entry.status = queued(entry.item);
+      entry.leased = false;
+    });
   }
 
   void away(boolean now) {
@@ -157,21 +156,19 @@ final class MemoryCoordinator implements Coordinator {
 
   /// A placement that the server believes in, without having asked for it.
   void believe(String cid, Status status) {
-    locked(
-        () -> {
-          Entry entry = new Entry(WorkItem.pin(cid, 1));
-          entry.status = status;
-          entry.leased = true;
-          entries.put(cid, entry);
-        });
+    locked(() -> {
+      Entry entry = new Entry(WorkItem.pin(cid, 1));
+      entry.status = status;
+      entry.leased = true;
+      entries.put(cid, entry);
+    });
   }
 
   @Nullable Status status(String cid) {
-    return got(
-        () -> {
-          Entry entry = entries.get(cid);
-          return entry == null ? null : entry.status;
-        });
+    return got(() -> {
+      Entry entry = entries.get(cid);
+      return entry == null ? null : entry.status;
+    });
   }
 
   @Nullable Acknowledgement last(String cid) {
@@ -198,11 +195,10 @@ final class MemoryCoordinator implements Coordinator {
 
   /// Requests checks in the response to the next heartbeat.
   void check(Map<String, Boolean> cids, boolean all) {
-    locked(
-        () -> {
-          checks = cids;
-          verify = all;
-        });
+    locked(() -> {
+      checks = cids;
+      verify = all;
+    });
   }
 
   List<Drift> drifts() {
@@ -224,31 +220,29 @@ final class MemoryCoordinator implements Coordinator {
   @Override
   public Heartbeat.Answer heartbeat(Heartbeat now) {
     heartbeatCalls.incrementAndGet();
-    return call(
-        () -> {
-          if (heartbeat == null || !heartbeat.session().equals(now.session())) {
-            entries.values().forEach(this::makeDue);
-          }
-          heartbeat = now;
-          boolean current =
-              now.swarm() == null || now.swarm().version().equals(neighbors.version());
-          Heartbeat.Answer answer =
-              new Heartbeat.Answer(
-                  INTERVAL,
-                  collection,
-                  restore,
-                  current ? null : neighbors,
-                  verify,
-                  checks,
-                  Set.of(),
-                  List.of(),
-                  null,
-                  null,
-                  otherPinsRequest);
-          checks = Map.of();
-          verify = false;
-          return answer;
-        });
+    return call(() -> {
+      if (heartbeat == null || !heartbeat.session().equals(now.session())) {
+        entries.values().forEach(this::makeDue);
+      }
+      heartbeat = now;
+      boolean current = now.swarm() == null || now.swarm().version().equals(neighbors.version());
+      Heartbeat.Answer answer =
+          new Heartbeat.Answer(
+              INTERVAL,
+              collection,
+              restore,
+              current ? null : neighbors,
+              verify,
+              checks,
+              Set.of(),
+              List.of(),
+              null,
+              null,
+              otherPinsRequest);
+      checks = Map.of();
+      verify = false;
+      return answer;
+    });
   }
 
   private void makeDue(Entry entry) {
@@ -310,18 +304,17 @@ final class MemoryCoordinator implements Coordinator {
   @Override
   public List<Acknowledgement.Answer> acknowledge(
       String peer, List<Acknowledgement> acknowledgements) {
-    return call(
-        () -> {
-          if (acknowledgements.stream().anyMatch(each -> each.cid().equals(poison))) {
-            throw new ProblemException(
-                Problem.of(Problem.Kind.INVALID, "server_refused", "The server refuses it."));
-          }
-          if (deaf) {
-            throw unavailable();
-          }
-          acknowledgeCalls++;
-          return acknowledgements.stream().map(this::acknowledge).toList();
-        });
+    return call(() -> {
+      if (acknowledgements.stream().anyMatch(each -> each.cid().equals(poison))) {
+        throw new ProblemException(
+            Problem.of(Problem.Kind.INVALID, "server_refused", "The server refuses it."));
+      }
+      if (deaf) {
+        throw unavailable();
+      }
+      acknowledgeCalls++;
+      return acknowledgements.stream().map(this::acknowledge).toList();
+    });
   }
 
   private Acknowledgement.Answer acknowledge(Acknowledgement ack) {
@@ -360,31 +353,29 @@ final class MemoryCoordinator implements Coordinator {
 
   @Override
   public Placement.Page placements(String peer, @Nullable String after, int max) {
-    return call(
-        () -> {
-          List<Placement> page = new ArrayList<>();
-          for (Map.Entry<String, Entry> each : entries.entrySet()) {
-            if (after == null || each.getKey().compareTo(after) > 0) {
-              if (page.size() == max) {
-                return new Placement.Page(page, page.getLast().cid());
-              }
-              Entry entry = each.getValue();
-              Long measure =
-                  entry.status == Status.PINNED && entry.size == 0
-                      ? (Long) entry.item.epoch()
-                      : null;
-              page.add(
-                  new Placement(
-                      each.getKey(),
-                      entry.status,
-                      entry.item.recursive(),
-                      measure,
-                      entry.item.check(),
-                      entry.status == Status.PINNED && entry.item.recursive() && !entry.hashed));
-            }
+    return call(() -> {
+      List<Placement> page = new ArrayList<>();
+      for (Map.Entry<String, Entry> each : entries.entrySet()) {
+        if (after == null || each.getKey().compareTo(after) > 0) {
+          if (page.size() == max) {
+            return new Placement.Page(page, page.getLast().cid());
           }
-          return new Placement.Page(page, null);
-        });
+          Entry entry = each.getValue();
+          Long measure =
+              entry.status == Status.PINNED && entry.size == 0 ? (Long) entry.item.epoch() : null;
+          page.add(
+              new Placement(
+                  each.getKey(),
+                  entry.status,
+                  entry.item.recursive(),
+                  measure,
+                  entry.item.check(),
+                  entry.status == Status.PINNED && entry.item.recursive() && !entry.hashed,
+                  null));
+        }
+      }
+      return new Placement.Page(page, null);
+    });
   }
 
   @Override
@@ -396,18 +387,16 @@ final class MemoryCoordinator implements Coordinator {
   @Override
   public @Nullable Digests digests(String peer) {
     Digests digests =
-        call(
-            () -> {
-              long[] sums = new long[PinDigests.BUCKETS];
-              Arrays.fill(sums, digestStart);
-              entries.forEach(
-                  (cid, entry) -> {
-                    if (entry.status == Status.PINNED) {
-                      sums[PinDigests.bucket(cid)] += PinDigests.term(cid, entry.item.recursive());
-                    }
-                  });
-              return new Digests(Arrays.stream(sums).boxed().toList(), queued);
-            });
+        call(() -> {
+          long[] sums = new long[PinDigests.BUCKETS];
+          Arrays.fill(sums, digestStart);
+          entries.forEach((cid, entry) -> {
+            if (entry.status == Status.PINNED) {
+              sums[PinDigests.bucket(cid)] += PinDigests.term(cid, entry.item.recursive());
+            }
+          });
+          return new Digests(Arrays.stream(sums).boxed().toList(), queued);
+        });
     return hasDigests ? digests : null;
   }
 
@@ -420,11 +409,10 @@ final class MemoryCoordinator implements Coordinator {
   public ProtectedPins protectedPins(String peer, @Nullable String after) {
     beforeProtectedPins.run();
     int index = after == null ? 0 : Integer.parseInt(after);
-    return call(
-        () ->
-            index < protectedPins.size()
-                ? new ProtectedPins(List.of(protectedPins.get(index)), String.valueOf(index + 1))
-                : new ProtectedPins(List.of(), null));
+    return call(() ->
+        index < protectedPins.size()
+            ? new ProtectedPins(List.of(protectedPins.get(index)), String.valueOf(index + 1))
+            : new ProtectedPins(List.of(), null));
   }
 
   @Override
@@ -479,19 +467,17 @@ final class MemoryCoordinator implements Coordinator {
   }
 
   private <T> T call(Call<T> call) {
-    return got(
-        () -> {
-          requireHere();
-          return call.run();
-        });
+    return got(() -> {
+      requireHere();
+      return call.run();
+    });
   }
 
   private void locked(Runnable change) {
-    got(
-        () -> {
-          change.run();
-          return true;
-        });
+    got(() -> {
+      change.run();
+      return true;
+    });
   }
 
   private <T> T got(Call<T> call) {

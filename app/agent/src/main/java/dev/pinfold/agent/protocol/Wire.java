@@ -310,7 +310,8 @@ final class Wire {
             recursive(node),
             measureEpoch(node),
             node.path("check").asBoolean(),
-            node.path("unhashed").asBoolean());
+            node.path("unhashed").asBoolean(),
+            node.hasNonNull("excess") ? (Long) number(node, "excess") : null);
       }
     }
     throw unknown("status", status);

@@ -54,8 +54,7 @@ final class DriftReport {
       }
       Long epoch = answers.get(i).measureEpoch();
       if (epoch != null) {
-        onConfirmed.accept(
-            new Placement(drift.cid(), Placement.Status.PINNED, true, epoch, false, false));
+        onConfirmed.accept(Placement.pinned(drift.cid(), true, epoch));
       }
       switch (action) {
         case QUEUED -> {

@@ -66,6 +66,10 @@ public final class Verification {
     /// is being read. Guards and the CIDs that the agent is working on are omitted.
     default void unplaced(String cid, boolean recursive) {}
 
+    /// Receives each pin of the daemon whose placement has failed on a quota, even if the agent is
+    /// working on it.
+    default void excess(String cid, long epoch) {}
+
     /// Runs at the end.
     ///
     /// @param complete false if the daemon has aborted a list
@@ -188,15 +192,14 @@ public final class Verification {
   private boolean fill(PinSet pins) {
     try {
       VerifiedBuckets.Sample now =
-          listAll(
-              (cid, recursive) -> {
-                if (isCompared(cid)) {
-                  pins.add(cid, recursive);
-                }
-                if (pins.size() > limits.comparedPins()) {
-                  throw new FullException();
-                }
-              });
+          listAll((cid, recursive) -> {
+            if (isCompared(cid)) {
+              pins.add(cid, recursive);
+            }
+            if (pins.size() > limits.comparedPins()) {
+              throw new FullException();
+            }
+          });
       // A later slice's sample could hide a loss in a slice that is already compared.
       if (held == 0 && placements == 0) {
         sample = now;
@@ -293,7 +296,11 @@ public final class Verification {
       // Left unmarked, so that it is reported if the daemon has the pin. After an import, this
       // settles in minutes a queue that would take hours to pin individually.
       case QUEUED, FAILED -> {
-        if (pins.unmarked(cid) && (busy.test(cid) || !adoptable.test(placement))) {
+        Long excess = placement.excessEpoch();
+        if (excess != null && pins.mark(cid, false)) {
+          observers.forEach(observer -> observer.excess(cid, excess));
+          verified.invalidate(cid);
+        } else if (pins.unmarked(cid) && (busy.test(cid) || !adoptable.test(placement))) {
           pins.mark(cid, false);
           verified.invalidate(cid);
         } else if (pins.unmarked(cid) && placement.status() == Placement.Status.FAILED) {

@@ -197,9 +197,7 @@ public final class Verifier {
       Drift result = recursive ? Drift.checked(cid, rootBytes, deep) : Drift.checkedDirect(cid);
       for (Drift.Answer answer : coordinator.drift(options.peer(), List.of(result))) {
         if (answer.awaited()) {
-          measure.accept(
-              new Placement(
-                  cid, Placement.Status.PINNED, recursive, answer.measureEpoch(), false, false));
+          measure.accept(Placement.pinned(cid, recursive, answer.measureEpoch()));
         }
       }
     }

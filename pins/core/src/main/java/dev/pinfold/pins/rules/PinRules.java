@@ -117,7 +117,7 @@ public final class PinRules {
   /// Adds the effects that all commands have in common.
   private Change complete(Change direct, Command command, Instant now, long version) {
     boolean isUpgraded = upgraded.getAsBoolean();
-    Change change = PlacementRules.releaseSuspended(direct, now, version);
+    Change change = PlacementRules.releaseUnmeasurable(direct, now, version);
     change = DirectRules.complete(change, now, version);
     change = EvidenceRules.record(change, command, isUpgraded, now, version);
     Pin pin = change.after();
@@ -273,9 +273,9 @@ public final class PinRules {
     Pin after = pin.with(placements, PlacementRules.status(pin, placements), now, version);
     after = SizeRules.measured(after, told, now, version);
     if (OverQuota.hasStopped(after)
-        && (OverQuota.hasFailed(after) || !Cause.of(error).awaitsDisk())) {
-      // A substitute would only fetch the same excess. A full peer needs one, because it would
-      // never send the second report.
+        && (OverQuota.hasFailed(after) || !Cause.of(error).isPeerFault())) {
+      // A substitute would only fetch the same excess. A full or damaged peer needs one, because
+      // it may never send the second report.
       return changed(pin, after, events);
     }
     after = PlacementRules.settle(after, told.allocator(), now, version, events);

@@ -196,9 +196,9 @@ public final class PlacementRules {
     return ReplicaState.of(placement) == ReplicaState.SUSPENDED;
   }
 
-  /// Schedules the unpins of the suspended placements if the pin has failed on a quota. Other peers
-  /// unpin such content automatically after they measure it, which a suspended peer never does.
-  static Change releaseSuspended(Change change, Instant now, long version) {
+  /// Schedules the unpins of the suspended and the damaged placements if the pin has failed on a
+  /// quota. Other peers unpin such content after they measure it, which these peers cannot do.
+  static Change releaseUnmeasurable(Change change, Instant now, long version) {
     Pin pin = change.after();
     if (pin == null || !change.changesPin() || !OverQuota.hasFailed(pin)) {
       return change;
@@ -207,7 +207,7 @@ public final class PlacementRules {
     List<String> allocations = new ArrayList<>(pin.allocations());
     List<PinEvent> events = new ArrayList<>(change.events());
     for (Map.Entry<String, Placement> entry : placements.entrySet()) {
-      if (isSuspended(entry.getValue())) {
+      if (isSuspended(entry.getValue()) || isDamaged(entry.getValue())) {
         scheduleUnpin(entry, now, version, events);
         allocations.remove(entry.getKey());
       }

@@ -25,6 +25,7 @@ import dev.pinfold.pins.reconcile.PendingUploads;
 import dev.pinfold.pins.reconcile.Reconciler;
 import dev.pinfold.pins.requests.Retentions;
 import dev.pinfold.pins.rules.DirectRules;
+import dev.pinfold.pins.rules.OverQuota;
 import dev.pinfold.pins.rules.PinRules;
 import dev.pinfold.pins.rules.PlacementRules;
 import dev.pinfold.pins.rules.SizeRules;
@@ -330,10 +331,8 @@ public final class PeerWork {
         List.of(
             WorkGates.withholding(pin -> mark.holdsUnpins() && isUnpin(peer, pin)),
             WorkGates.withholding(_ -> peers.sharesDaemon(peer)),
-            WorkGates.withholding(
-                pin ->
-                    PlacementRules.fetchesWithUnknownTags(
-                        pin, peer, peers.confirmations().topology())),
+            WorkGates.withholding(pin ->
+                PlacementRules.fetchesWithUnknownTags(pin, peer, peers.confirmations().topology())),
             pin -> denied.judge(peer, pin),
             pin -> outside.judge(peer, pin),
             new SurplusGate(
@@ -404,6 +403,17 @@ public final class PeerWork {
   /// Returns whether a peer should convert its recursive pin of this CID into a direct one.
   public boolean needsNarrowing(String peer, Pin pin) {
     return DirectRules.isNarrowing(pin) && !mark.holdsUnpins() && !peers.sharesDaemon(peer);
+  }
+
+  /// Returns whether a peer must remove any pin of a CID, because it has found that the content
+  /// exceeds a quota.
+  public boolean mustUnpinExcess(String peer, Pin pin) {
+    Placement placement = pin.placements().get(peer);
+    return placement != null
+        && OverQuota.hasFailed(placement)
+        && !DirectRules.needsRoot(pin)
+        && !mark.holdsUnpins()
+        && !peers.sharesDaemon(peer);
   }
 
   /// Records the size of a pin's root block, which a peer has reported with a check.
@@ -546,11 +556,8 @@ public final class PeerWork {
       adopt(filter.unassigned(found));
     }
     return found.stream()
-        .map(
-            each ->
-                unchecked.contains(each)
-                    ? new Outcome.Stale(PinIntent.RELEASED, 0)
-                    : applied.next())
+        .map(each ->
+            unchecked.contains(each) ? new Outcome.Stale(PinIntent.RELEASED, 0) : applied.next())
         .toList();
   }
 

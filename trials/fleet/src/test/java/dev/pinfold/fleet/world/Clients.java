@@ -55,6 +55,7 @@ final class Clients {
 
   private final World world;
   private final List<Accepted> accepted = new ArrayList<>();
+
   /// The requests that have been `pinned`, with the content that they covered at that time.
   private final Map<RequestId, Block> pinned = new HashMap<>();
 
@@ -207,8 +208,8 @@ final class Clients {
                     .id()));
   }
 
-  /// Runs a call that creates or changes one request per root, and records the result.
-  /// Returns the IDs of the accepted requests.
+  /// Runs a call that creates or changes one request per root, and records the result. Returns the
+  /// IDs of the accepted requests.
   List<RequestId> submit(
       String owner, List<Block> roots, PinSpec spec, Function<Services, List<RequestId>> call) {
     // A request that is being changed promises nothing until the response arrives.
@@ -231,11 +232,10 @@ final class Clients {
       List<Accepted> replaced =
           own.stream()
               .filter(old -> old.id.equals(id))
-              .flatMap(
-                  old ->
-                      isWidened(old, root)
-                          ? Stream.of(new Accepted(owner, id, old.root, spec, old.since, List.of()))
-                          : old.replaced.stream())
+              .flatMap(old ->
+                  isWidened(old, root)
+                      ? Stream.of(new Accepted(owner, id, old.root, spec, old.since, List.of()))
+                      : old.replaced.stream())
               .toList();
       accepted.add(new Accepted(owner, id, root, spec, world.scheduler.now(), replaced));
     }
@@ -284,29 +284,26 @@ final class Clients {
         .filter(old -> wasPinned(old) || successor.replaced.size() == 1)
         .findFirst()
         .filter(old -> old.root.direct() || !old.root.alone().equals(successor.root))
-        .filter(
-            old ->
-                !purged.contains(old.root.whole())
-                    && (wasPinned(old)
-                        || (!old.id.equals(successor.id)
-                            && !world.takedowns.denies(old.root.cid())
-                            && !world.accounts.mayExceed(old.root)
-                            && lastOverQuota(old) < Long.MAX_VALUE)));
+        .filter(old ->
+            !purged.contains(old.root.whole())
+                && (wasPinned(old)
+                    || (!old.id.equals(successor.id)
+                        && !world.takedowns.denies(old.root.cid())
+                        && !world.quotaStops.hasExceeded(old.root)
+                        && lastOverQuota(old) < Long.MAX_VALUE)));
   }
 
   void unpin(Block root) {
     first(root)
-        .ifPresent(
-            old -> {
-              accepted.remove(old);
-              world.servers.call(
-                  services ->
-                      services
-                          .pins()
-                          .release(
-                              services.owners().require(old.owner),
-                              List.of(Withdrawal.of(root.cid(), old.id))));
-            });
+        .ifPresent(old -> {
+          accepted.remove(old);
+          world.servers.call(services ->
+              services
+                  .pins()
+                  .release(
+                      services.owners().require(old.owner),
+                      List.of(Withdrawal.of(root.cid(), old.id))));
+        });
   }
 
   void replace(Block root, Block successor) {
@@ -323,12 +320,11 @@ final class Clients {
     // A replacement with the same CID can keep the ID, and then has another status.
     replacing = old.root.cid().equals(successor.cid()) ? List.of() : List.of(old);
     Outcome.Done done =
-        world.servers.call(
-            services ->
-                services
-                    .pins()
-                    .replace(
-                        services.owners().require(old.owner), old.id, successor.cid(), spec, null));
+        world.servers.call(services ->
+            services
+                .pins()
+                .replace(
+                    services.owners().require(old.owner), old.id, successor.cid(), spec, null));
     replacing = List.of();
     accepted.add(
         done == null
@@ -351,10 +347,9 @@ final class Clients {
     accepted.clear();
     pinned.clear();
     pinned.putAll(pinnedAtBackup);
-    backup.forEach(
-        old ->
-            accepted.add(
-                new Accepted(
-                    old.owner, old.id, old.root, old.spec, world.scheduler.now(), old.replaced)));
+    backup.forEach(old ->
+        accepted.add(
+            new Accepted(
+                old.owner, old.id, old.root, old.spec, world.scheduler.now(), old.replaced)));
   }
 }

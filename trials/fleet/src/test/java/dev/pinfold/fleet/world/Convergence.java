@@ -33,7 +33,6 @@ final class Convergence {
   private final Set<Replica> assigned = new HashSet<>();
 
   private final Map<String, Long> removals = new HashMap<>();
-  private boolean restored;
 
   /// Replicas whose recursive requests a restore has erased.
   private final Set<Replica> forgottenDags = new HashSet<>();
@@ -66,7 +65,6 @@ final class Convergence {
   }
 
   void restored() {
-    restored = true;
     assigned.stream()
         .filter(replica -> world.servers.placement(replica.peer(), replica.root()) == null)
         .forEach(abandoned::add);
@@ -268,45 +266,10 @@ final class Convergence {
         && placement.due() != null;
   }
 
-  private boolean lacksSpace(Host host, Block root) {
-    return isRetried(host, root) && host.space.room() < host.space.missingBytes(root);
-  }
-
   private boolean canFetch(Host host, Block root) {
     return ((world.swarm.provides(root) && canRepair(host, root))
             || world.contentBackups.provides(root))
-        && !hasExceededQuota(host, root)
-        && !awaitsQuota(host, root)
-        && !needNotSubstitute(host, root);
-  }
-
-  /// Returns whether a host is not needed as a substitute, because an honest peer has found that
-  /// content which was never pinned exceeds its quota. A full peer still needs a substitute.
-  private boolean needNotSubstitute(Host host, Block root) {
-    return world.servers.placement(host.name, root) == null
-        && world.hosts.values().stream().noneMatch(other -> lacksSpace(other, root))
-        && world.hosts.values().stream()
-            .anyMatch(
-                other -> hasExceededQuota(other, root) && !world.lies.isAbout(other.name, root))
-        && world.clients.requests(root).noneMatch(world.clients::wasPinned);
-  }
-
-  /// Returns whether the other fetches of an owner who has requested too much keep a host from
-  /// fetching content that was never pinned.
-  private boolean awaitsQuota(Host host, Block root) {
-    List<String> owners = world.clients.requests(root).map(Clients.Accepted::owner).toList();
-    return world.accounts.mayExceed(root)
-        && world.clients.requests(root).noneMatch(world.clients::wasPinned)
-        && world.clients.requests().stream()
-            .filter(request -> owners.contains(request.owner()))
-            .flatMap(this::kept)
-            .map(Clients.Accepted::root)
-            .anyMatch(other -> !other.cid().equals(root.cid()) && isUnfinished(host, other));
-  }
-
-  private boolean isUnfinished(Host host, Block root) {
-    Placement placement = world.servers.placement(host.name, root);
-    return placement != null && placement.due() != null;
+        && !hasExceededQuota(host, root);
   }
 
   /// Returns whether some hosts can all fetch a root, and suffice for the minimum of each of its
@@ -366,21 +329,12 @@ final class Convergence {
                                     && other.daemon.disk.freeBytes() >= block.data().length))));
   }
 
-  /// An agent reports only intact leftovers, so the server cannot repeat a lost unpin of a damaged
-  /// one. Nor does it repeat an unpin that was held after a restore.
-  private boolean isLeftoverExcess(Host host, Block root) {
-    boolean failed = world.quotaStops.hasFailed(root) && world.accounts.mayExceed(root);
-    boolean exceeded = hasExceededQuota(host, root);
-    return host.daemon.disk.hasCopy(root.whole()) ? restored && exceeded : failed || exceeded;
-  }
-
   private void checkNothingUnwanted(Block root) {
     Layout layout = Layout.of(world, root, keeping(root));
     // A replaced request for all hosts of a tier may be gone, and then lowers no maximum.
     int max = Math.max(layout.max(), Layout.of(world, root, active(root)).max());
     require(
-        !layout.hasMaximum()
-            || pinning(root.alone()).filter(host -> !isLeftoverExcess(host, root)).count() <= max,
+        !layout.hasMaximum() || pinning(root.alone()).count() <= max,
         "unwanted",
         root,
         "is pinned on more than " + max + " daemons");
@@ -390,7 +344,6 @@ final class Convergence {
             || pinning(root.whole())
                 .allMatch(host ->
                     world.lies.claims(host, root)
-                        || isLeftoverExcess(host, root)
                         || forgottenDags.contains(new Replica(host.name, root.whole()))
                         || abandoned.contains(new Replica(host.name, root.whole()))),
         "unwanted",
@@ -410,7 +363,7 @@ final class Convergence {
 
   long honestCopies(Block root) {
     return copies(root).stream()
-        .filter(host -> !world.lies.isAbout(host.name, root) && !isLeftoverExcess(host, root))
+        .filter(host -> !world.lies.isAbout(host.name, root))
         .filter(host -> !(world.lies.isAbout(root) && host.lostMeasurements.contains(root.whole())))
         .count();
   }
@@ -434,7 +387,7 @@ final class Convergence {
     for (Pin pin : world.servers.store.page(null, Contents.ROOTS.size())) {
       Block root = target(Contents.of(pin.cid()));
       PinHealth health = server.process().call(() -> monitor.of(pin));
-      long copies = copies(root).stream().filter(host -> !isLeftoverExcess(host, root)).count();
+      long copies = copies(root).size();
       Layout most = Layout.of(world, root, keeping(root));
       Layout least = Layout.of(world, root, active(root));
       int min =

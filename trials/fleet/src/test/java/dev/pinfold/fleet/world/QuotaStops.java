@@ -6,6 +6,7 @@ import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinStatus;
 import dev.pinfold.model.Placement;
 import dev.pinfold.model.PlacementStatus;
+import dev.pinfold.model.RequestRef;
 import dev.pinfold.pins.Command;
 import java.util.HashSet;
 import java.util.Set;
@@ -23,6 +24,9 @@ final class QuotaStops {
   private final Set<Assignment> denied = new HashSet<>();
 
   private final Set<Assignment> stopped = new HashSet<>();
+
+  /// The CIDs on which a placement, a request or a retention has ever failed on a quota.
+  private final Set<Cid> exceeded = new HashSet<>();
 
   QuotaStops(World world) {
     this.world = world;
@@ -51,13 +55,21 @@ final class QuotaStops {
                 || !denied.contains(new Assignment(report.peer(), report.cid(), report.epoch())));
     after
         .placements()
-        .forEach(
-            (peer, placement) -> {
-              if (isGivenUp(placement) && !isGivenUp(before.placements().get(peer))) {
-                Assignment assignment = new Assignment(peer, after.cid(), placement.epoch());
-                boolean _ = isFirstSize ? stopped.add(assignment) : stopped.remove(assignment);
-              }
-            });
+        .forEach((peer, placement) -> {
+          if (isGivenUp(placement) && !isGivenUp(before.placements().get(peer))) {
+            Assignment assignment = new Assignment(peer, after.cid(), placement.epoch());
+            boolean _ = isFirstSize ? stopped.add(assignment) : stopped.remove(assignment);
+          }
+        });
+    if (after.requests().stream().anyMatch(RequestRef::isRejected)
+        || stopped.stream().anyMatch(assignment -> assignment.cid().equals(after.cid()))) {
+      exceeded.add(after.cid());
+    }
+  }
+
+  /// Returns whether a quota has ever failed some content that may have exceeded it.
+  boolean hasExceeded(Block root) {
+    return exceeded.contains(root.cid()) && world.accounts.mayExceed(root);
   }
 
   /// Returns whether a placement has failed and is not retried.

@@ -560,6 +560,9 @@ public final class AgentResource {
         && placement.evidence().hashed() == null) {
       json.bool("unhashed", true);
     }
+    if (work.mustUnpinExcess(peer, pin)) {
+      json.number("excess", placement.epoch());
+    }
     if (work.needsCheck(peer, pin)) {
       json.bool("check", true);
     }
