@@ -36,6 +36,11 @@ public abstract class ForwardingPinStore implements PinStore {
   }
 
   @Override
+  public boolean isShared() {
+    return delegate().isShared();
+  }
+
+  @Override
   public boolean isUpgraded() {
     return delegate().isUpgraded();
   }

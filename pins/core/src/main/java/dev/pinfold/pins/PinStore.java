@@ -51,6 +51,11 @@ public interface PinStore extends AutoCloseable {
     return true;
   }
 
+  /// Returns whether several servers can write to the store at the same time.
+  default boolean isShared() {
+    return false;
+  }
+
   /// Returns whether the store can change several pins in one commit.
   default boolean hasTransactions() {
     return false;

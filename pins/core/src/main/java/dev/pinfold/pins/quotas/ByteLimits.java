@@ -15,6 +15,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
@@ -47,6 +48,7 @@ public final class ByteLimits {
   private final Registry registry;
   private final PinStore store;
   private final Reservations reservations;
+  private final QuotaLocks sharedLocks;
   private final Clock clock;
   private final Cache<Integer, Limit> limits = RecordCache.create();
   private final Cache<String, Boolean> inUse = RecordCache.create();
@@ -60,6 +62,7 @@ public final class ByteLimits {
     this.reservations = reservations;
     this.registry = registry;
     this.store = store;
+    this.sharedLocks = new QuotaLocks(registry);
     this.clock = clock;
     Arrays.setAll(locks, _ -> new ReentrantLock());
   }
@@ -86,6 +89,13 @@ public final class ByteLimits {
     return areInUse()
         ? limits.get(owner, _ -> LIMITS.getOrDefault(registry, Integer.toString(owner)))
         : Limit.NONE;
+  }
+
+  /// Makes the next read of an owner's limit see the changes of other servers.
+  public void refresh(int owner) {
+    if (store.isShared()) {
+      limits.invalidate(owner);
+    }
   }
 
   /// Returns an owner's limit less its usage, or [#UNLIMITED]. It is negative beyond the limit.
@@ -170,6 +180,23 @@ public final class ByteLimits {
         Thread.currentThread().interrupt();
       }
     }
+  }
+
+  /// Runs an action that checks and adds the bytes of some owners, while no server adds other bytes
+  /// to them. It sees their current limits. Not reentrant.
+  public <T> T admitting(Collection<Integer> owners, Supplier<T> action) {
+    if (!store.isShared()) {
+      return exclusively(owners, action);
+    }
+    return exclusively(
+        owners,
+        () ->
+            sharedLocks.holding(
+                new TreeSet<>(owners),
+                () -> {
+                  owners.forEach(this::refresh);
+                  return action.get();
+                }));
   }
 
   /// Runs an action while no other action on this server adds bytes to these owners.

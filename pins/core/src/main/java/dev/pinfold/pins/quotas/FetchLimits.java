@@ -125,6 +125,7 @@ public final class FetchLimits {
     List<Command.Verify> held = found.stream().filter(Command.Verify::held).toList();
     Map<Cid, Pin> pins = pins(held.stream().map(Command::cid).toList());
     SizeCheck check = new SizeCheck(quotas, retentions);
+    pins.values().forEach(check::refreshLimits);
     Set<Command.Verify> undecided = new HashSet<>();
     List<Command> retries = new ArrayList<>();
     for (Command.Verify report : held) {
@@ -184,10 +185,11 @@ public final class FetchLimits {
             () -> {
               Set<Integer> owners = new HashSet<>();
               Map<Cid, Pin> pins = pins(cids);
+              pins.values().forEach(batch.check::refreshLimits);
               pins.values().forEach(pin -> owners.addAll(batch.check.owners(pin)));
               return !stopped && owners.isEmpty()
                   ? applyUnlimited(conditional(reports, pins))
-                  : quotas.exclusively(owners, () -> batch.run(reports, pins(cids)));
+                  : quotas.admitting(owners, () -> batch.run(reports, pins(cids)));
             });
     batch.exceeded.forEach(onExceeded::accept);
     return outcomes;

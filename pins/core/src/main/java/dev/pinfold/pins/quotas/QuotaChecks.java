@@ -153,9 +153,7 @@ public final class QuotaChecks {
     for (PinMode mode : List.of(PinMode.RECURSIVE, PinMode.DIRECT)) {
       Set<Integer> owners = payers(decidable(pin, mode));
       if (!owners.isEmpty()) {
-        limits
-            .exclusively(owners, () -> decide(pin.cid(), mode, owners))
-            .forEach(onExceeded::accept);
+        limits.admitting(owners, () -> decide(pin.cid(), mode, owners)).forEach(onExceeded::accept);
       }
     }
     Pin after = store.pin(pin.cid());

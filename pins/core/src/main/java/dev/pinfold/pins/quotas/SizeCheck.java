@@ -23,7 +23,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Checks the first sizes of some pins against the quotas of their owners, and adds up the accepted
-/// sizes until they are stored. The caller holds the [locks][ByteLimits#exclusively] of the owners.
+/// sizes until they are stored. The caller holds the [locks][ByteLimits#admitting] of the owners.
 ///
 /// Not thread-safe.
 public final class SizeCheck {
@@ -67,6 +67,18 @@ public final class SizeCheck {
               && stored >= limit.sinceMillis();
         })
         .toList();
+  }
+
+  /// Finds the quotas that another server has just set for the owners of unmeasured requests.
+  public void refreshLimits(Pin pin) {
+    if (pin.size() == 0 || DirectRules.lacksBlockSize(pin)) {
+      pin.requests().stream()
+          .filter(ref -> ref.isActive() && Charges.expected(pin, ref.mode()) == 0)
+          .filter(ref -> pin.statusOf(ref) != PinStatus.PINNED)
+          .mapToInt(ref -> ref.id().payer())
+          .distinct()
+          .forEach(limits::refresh);
+    }
   }
 
   /// Returns the owners of the [#undecided] requests.

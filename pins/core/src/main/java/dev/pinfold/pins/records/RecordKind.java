@@ -134,6 +134,7 @@ public enum RecordKind {
       Transfer.omitted("The received bytes are not in the store, and clients upload them again.")),
   UPLOAD_RESERVATIONS(
       "upload-reservations", Transfer.omitted("The uploads that it belongs to are not copied.")),
+  QUOTA_LOCKS("quota-locks", Transfer.omitted("It lasts only while a server checks a quota.")),
   UPLOAD_URLS("upload-urls", Transfer.omitted("A copy could revive a URL that has been used.")),
   ROSTERS("rosters", Transfer.omitted("Running servers register again within seconds.")),
   SELFTEST("selftest", Transfer.omitted("Only the CQL self-test reads it.")),

@@ -41,8 +41,6 @@ import org.jspecify.annotations.Nullable;
 /// Stores the owners' limits on stored bytes, and rejects new requests that are known to exceed
 /// them. `FetchLimits` handles content whose size is not known yet.
 ///
-/// If several servers share a store, a changed limit reaches the others within ten seconds.
-///
 /// Thread-safe.
 public final class ByteQuotas {
 
@@ -194,6 +192,7 @@ public final class ByteQuotas {
       List<Submission> submissions,
       @Nullable PinRequest replaced,
       Function<List<Submission>, List<Outcome>> apply) {
+    limits.refresh(owner.number());
     if (max(owner) == 0 || submissions.isEmpty()) {
       return apply.apply(submissions);
     }
@@ -223,7 +222,7 @@ public final class ByteQuotas {
                           .allMatch(
                               pin -> pin == null || (pin.size() == 0 && Charges.rootSize(pin) <= 0))
                       ? write.apply(pins)
-                      : limits.exclusively(
+                      : limits.admitting(
                           List.of(owner.number()),
                           () -> write.apply(PinBatches.abridged(store, cids)));
                 })
@@ -356,11 +355,15 @@ public final class ByteQuotas {
         cids,
         () -> {
           SizeCheck check = new SizeCheck(limits, retentions);
+          limits.refresh(owner.number());
           Set<Integer> owners = new HashSet<>(max(owner) == 0 ? Set.of() : Set.of(owner.number()));
           PinBatches.abridged(store, cids).stream()
               .filter(Objects::nonNull)
-              .forEach(pin -> owners.addAll(check.owners(pin)));
-          return limits.exclusively(
+              .forEach(pin -> {
+                check.refreshLimits(pin);
+                owners.addAll(check.owners(pin));
+              });
+          return limits.admitting(
               owners,
               () -> {
                 checkFit(owner, roots, PinBatches.abridged(store, cids), check);

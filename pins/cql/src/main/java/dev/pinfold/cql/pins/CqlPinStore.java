@@ -331,6 +331,11 @@ public final class CqlPinStore implements MovablePinStore {
   }
 
   @Override
+  public boolean isShared() {
+    return true;
+  }
+
+  @Override
   public boolean isUpgraded() {
     return writers.isUpgraded();
   }

@@ -32,6 +32,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.FutureTask;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -66,7 +68,7 @@ abstract class QuotaRacesContract extends ContractSection {
     limited = first.owners().create("limited", Quota.UNLIMITED);
     unlimited = first.owners().create("unlimited", Quota.UNLIMITED);
     first.byteQuotas().set(limited, QUOTA);
-    second = start(store);
+    second = start(new SharedStore());
   }
 
   @AfterEach
@@ -160,6 +162,44 @@ abstract class QuotaRacesContract extends ContractSection {
     assertOnlyTheUnlimitedOwnerHasTheContent();
   }
 
+  @Test
+  void report_otherServerChecksASizeOfTheOwnerMeanwhile_admitsOnlyOne() throws Exception {
+    Cid other = Samples.v0(1);
+    RequestId late = want(first, limited, other);
+    want(first, limited, CID);
+    Command.Acknowledge report =
+        new Command.Acknowledge(
+            other, PEER, placement(other, PEER).epoch(), Observation.PINNED, "", QUOTA);
+    FutureTask<List<Outcome>> reporting =
+        new FutureTask<>(() -> second.work().acknowledge(List.of(report)));
+    beforeSize(() -> {
+      Thread thread = Thread.ofPlatform().start(reporting);
+      while (thread.isAlive() && thread.getState() != Thread.State.TIMED_WAITING) {
+        Thread.onSpinWait();
+      }
+    });
+
+    report(first, QUOTA);
+    reporting.get();
+
+    assertEquals(PinStatus.PINNED, statusOf(limited));
+    assertEquals(PinStatus.FAILED, request(late).status());
+    assertEquals(QUOTA, billed(limited));
+    assertEquals(Set.of(), registry.list("quota-locks", "", 1).keySet());
+  }
+
+  @Test
+  void want_quotaSetOnTheOtherServer_appliesAtOnce() {
+    want(second, limited, CID);
+    report(second, QUOTA);
+    want(second, unlimited, Samples.v0(1));
+
+    first.byteQuotas().set(unlimited, QUOTA - 1);
+
+    ProblemException e = assertThrows(ProblemException.class, () -> want(second, unlimited, CID));
+    assertEquals(ErrorCodes.QUOTA_EXCEEDED, e.problem().code());
+  }
+
   private void assertOnlyTheUnlimitedOwnerHasTheContent() {
     assertEquals(PinStatus.FAILED, statusOf(limited));
     assertEquals(0, billed(limited));
@@ -228,19 +268,30 @@ abstract class QuotaRacesContract extends ContractSection {
     return store.usage().of(owner.number()).bytes();
   }
 
-  private final class RacingStore extends ForwardingPinStore {
-
-    @Override
-    protected PinStore delegate() {
-      return store;
-    }
-
+  private final class RacingStore extends SharedStore {
     @Override
     public List<Outcome> apply(List<Submission> batch) {
       Race next = races.peek();
       if (next != null && batch.stream().map(Submission::command).anyMatch(next.before())) {
         races.remove().action().run();
       }
+      return super.apply(batch);
+    }
+  }
+
+  private class SharedStore extends ForwardingPinStore {
+    @Override
+    protected PinStore delegate() {
+      return store;
+    }
+
+    @Override
+    public boolean isShared() {
+      return true;
+    }
+
+    @Override
+    public List<Outcome> apply(List<Submission> batch) {
       return store.apply(batch);
     }
 

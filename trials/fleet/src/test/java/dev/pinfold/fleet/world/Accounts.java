@@ -10,8 +10,6 @@ import dev.pinfold.pins.usage.Usage;
 import java.math.BigInteger;
 import java.time.Duration;
 import java.time.LocalDate;
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -20,31 +18,21 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
-import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// The owners and their quotas, with the invariants `quota`, `rejection` and `ledger`. Sizes come
 /// from the model's blocks, and ownership from the clients' record.
 final class Accounts {
-  /// The time from the end of a fetch until its size is stored.
-  private static final long COMMIT = 2 * Scheduler.SECOND;
-
   /// A quota that only a wrong report can exceed.
   static final long AMPLE = 1_000_000;
 
   private static final String HEIR = "alice";
 
-  /// The documented time within which a change of an owner reaches the other servers.
-  private static final long PROPAGATION = 10 * Scheduler.SECOND;
-
   /// More days than a wrong clock is ahead.
   private static final int LATER_DAYS = 4;
 
   private record Holding(String owner, Block root) {}
-
-  /// A replaced quota, which other servers may apply until their cached copy expires.
-  private record CachedQuota(String owner, long limit, long until) {}
 
   /// @param storageClass empty for the owner's total
   private record Account(String owner, String storageClass) {}
@@ -58,9 +46,6 @@ final class Accounts {
   /// For all content that an owner has ever requested, the highest quota under which it may have
   /// been stored.
   private final Map<Holding, Long> allowances = new HashMap<>();
-
-  private final Map<Holding, Long> firstRequested = new HashMap<>();
-  private final List<CachedQuota> cachedQuotas = new ArrayList<>();
 
   /// The owners whose requests, taken together, have ever exceeded their quota.
   private final Set<String> overdrawn = new HashSet<>();
@@ -119,10 +104,6 @@ final class Accounts {
 
   void setQuota(String owner, long bytes) {
     world.servers.request("PATCH", "/v1/owners/" + owner, "{\"bytes_max\":" + bytes + "}");
-    // The other servers read an owner only for its requests.
-    if (world.settings.servers() > 1 && requested(owner).findAny().isPresent()) {
-      cachedQuotas.add(new CachedQuota(owner, limit(owner), world.scheduler.now() + PROPAGATION));
-    }
     quotas.put(owner, bytes);
     update();
   }
@@ -138,7 +119,6 @@ final class Accounts {
   void requesting(String owner, Block root) {
     world.contentBackups.strangers.requesting(owner, root);
     allowances.putIfAbsent(new Holding(owner, root), 0L);
-    firstRequested.putIfAbsent(new Holding(owner, root), world.scheduler.now());
     update();
   }
 
@@ -234,39 +214,16 @@ final class Accounts {
     List<Block> roots = kept(requests).filter(root -> !world.lies.isAbout(root)).toList();
     long allowed =
         factor
-            * roots.stream().mapToLong(root -> allowance(new Holding(owner, root))).max().orElse(0);
-    if (bytes(withoutConcurrent(owner, roots)) > allowed) {
+            * roots.stream()
+                .mapToLong(root -> allowances.get(new Holding(owner, root)))
+                .max()
+                .orElse(0);
+    if (bytes(roots.stream()) > allowed) {
       throw new Violation(
           "quota",
           "%s keeps %s, which is %d of %d bytes"
               .formatted(owner, roots, bytes(roots.stream()), allowed));
     }
-  }
-
-  /// Omits the roots whose sizes another server may not have stored when the last one was checked.
-  private Stream<Block> withoutConcurrent(String owner, List<Block> roots) {
-    ToLongFunction<Block> stored = root -> storedAt(new Holding(owner, root));
-    Block last = roots.stream().max(Comparator.comparingLong(stored)).orElse(null);
-    return roots.stream()
-        .filter(root ->
-            world.settings.servers() == 1
-                || root.equals(last)
-                || stored.applyAsLong(last) - stored.applyAsLong(root) > COMMIT);
-  }
-
-  private long storedAt(Holding holding) {
-    return Math.max(
-        firstRequested.get(holding),
-        world.swarm.everPinned.getOrDefault(holding.root.cid(), Scheduler.FOREVER));
-  }
-
-  /// Returns the highest quota that any server may have applied to a root.
-  private long allowance(Holding holding) {
-    long stored = storedAt(holding);
-    return cachedQuotas.stream()
-        .filter(quota -> quota.owner.equals(holding.owner) && stored <= quota.until)
-        .mapToLong(CachedQuota::limit)
-        .reduce(allowances.get(holding), Math::max);
   }
 
   /// Compares today's usage with the disks. The two limits are equal unless content has no copy, a

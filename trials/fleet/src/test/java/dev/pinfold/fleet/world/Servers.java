@@ -283,6 +283,11 @@ final class Servers {
     }
 
     @Override
+    public boolean isShared() {
+      return world.settings.servers() > 1;
+    }
+
+    @Override
     public boolean hasTransactions() {
       return true;
     }
