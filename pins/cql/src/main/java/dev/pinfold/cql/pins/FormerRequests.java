@@ -65,8 +65,8 @@ record FormerRequests(Cql cql) {
     List<Statement<?>> puts = new ArrayList<>(writes.puts());
     for (PinRequest request : former) {
       if (request != null) {
-        // The rules remove a block size without reading it, so its first version is unknown.
-        long since = request.id().isBlockSize() ? 0 : request.version();
+        // The rules remove a marker without reading it, so its first version is unknown.
+        long since = request.id().isMarker() ? 0 : request.version();
         puts.add(
             cql.prepare(RegistryLog.INSERT)
                 .bind(
