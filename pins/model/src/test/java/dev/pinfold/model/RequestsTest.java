@@ -37,7 +37,8 @@ class RequestsTest {
         random.nextInt(5) == 0
             ? new TierLabel(Tier.WARM, true, id.owner(), -8, 2, Instant.ofEpochSecond(99))
             : null,
-        random.nextInt(20) == 0 ? PinStatus.FAILED : null);
+        random.nextInt(20) == 0 ? PinStatus.FAILED : null,
+        random.nextInt(8) == 0);
   }
 
   @ParameterizedTest

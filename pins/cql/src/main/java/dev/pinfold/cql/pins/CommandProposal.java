@@ -69,8 +69,6 @@ record CommandProposal(PinRules rules, Submission submission, @Nullable Actor ac
     return needs;
   }
 
-  
-
   /// Adds the request that leads if one goes.
   private static void addLeadWithout(RequestRef gone, Pin pin, Set<RequestId> needs) {
     RequestId next = RequestRef.leading(pin.requests().without(gone.id()).kinds());
