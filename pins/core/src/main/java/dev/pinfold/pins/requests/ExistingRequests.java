@@ -1,10 +1,10 @@
 package dev.pinfold.pins.requests;
 
-import dev.pinfold.model.RequestRef;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinMode;
 import dev.pinfold.model.PinSpec;
 import dev.pinfold.model.PinType;
+import dev.pinfold.model.RequestRef;
 import dev.pinfold.pins.PinStore;
 import java.time.Instant;
 import java.util.Objects;

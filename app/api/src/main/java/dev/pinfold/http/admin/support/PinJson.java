@@ -4,7 +4,6 @@ import dev.pinfold.http.exchange.PinStreams;
 import dev.pinfold.http.fields.ExtensionFields;
 import dev.pinfold.http.json.Json;
 import dev.pinfold.http.json.JsonWriter;
-import dev.pinfold.model.Charges;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinRequest;
@@ -214,7 +213,8 @@ public final class PinJson {
         .texts("allocations", pin.allocations());
     replicasByTier(pin, json);
     placements(pin, outages, scrubs, json);
-    json.number("request_count", pin.requests().size() - (Charges.blockSize(pin) == null ? 0 : 1))
+    json.number(
+            "request_count", pin.requests().stream().filter(ref -> !ref.id().isMarker()).count())
         .beginArray("requests");
     requests.forEach(request -> request(request, pin, new Details(true, false), outages, json));
 
