@@ -20,8 +20,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.opentest4j.TestAbortedException;
 
-/// Installs the programs that tests need into the user's cache, on first use. `etc/locks`
-/// has their versions, and `etc/find-tools.sh` shares the directories.
+/// Installs the programs that tests need into the user's cache, on first use. `etc/locks` has their
+/// versions, and `etc/find-tools.sh` shares the directories.
 final class Installed {
   private static final Path CACHE =
       Path.of(
@@ -124,7 +124,8 @@ final class Installed {
     String lock = readLock(name + ".pip.lock");
     Installer installer =
         directory -> {
-          run(words("python3", "-m", "venv", directory));
+          // Version managers read `.python-version` only within the checkout.
+          run(new ProcessBuilder(words("python3", "-m", "venv", directory)));
           Path requirements = Files.writeString(directory.resolve("requirements.txt"), lock);
           run(
               words(
@@ -133,6 +134,8 @@ final class Installed {
                   "--quiet",
                   "--no-compile",
                   "--no-deps",
+                  // Compiling DuckDB for an unsupported Python would take hours.
+                  "--only-binary=duckdb",
                   "-r",
                   requirements));
         };

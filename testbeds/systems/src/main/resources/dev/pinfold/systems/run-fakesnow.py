@@ -1,29 +1,23 @@
 """Runs fakesnow with its data on disk. Arguments: port, data directory.
 
-fakesnow is written for Snowflake's Python connector. Two changes adapt it to the JDBC driver: PUT copies to the stage's
-local directory, and results are JSON, as the driver requests, instead of Arrow. A result whose first cell starts with "chunk" is
-served as Snowflake serves a large one: each row is a separate download, with the size that the client has asked for.
+Two changes adapt it to the tests. PUT copies to the stage's local directory, so the JDBC driver creates no cloud storage client.
+A result whose first cell starts with "chunk" is served as Snowflake serves a large one: each row is a separate download, with the
+size that the client has asked for.
 """
-import base64
-import gzip
-import importlib
 import json
 import sys
 
-import pyarrow
 import uvicorn
-from fakesnow.instance import FakeSnow
+from fakesnow.server import create_app
+from fakesnow.wire import connector_api
 from starlette.responses import JSONResponse, Response
 from starlette.routing import Route
 
-server = importlib.import_module("fakesnow.server")
 port, data = sys.argv[1:]
 session = {}
 chunks = []
-
-
-def cell(value):
-    return None if value is None else str(value)
+original_login = connector_api.ConnectorApi.login_request
+original_upload = connector_api.ConnectorApi._upload_response
 
 
 def split_into_chunks(result):
@@ -36,30 +30,27 @@ def split_into_chunks(result):
     result["parameters"] = [{"name": name, "value": int(session[name])} for name in names]
 
 
-async def login(request):
-    body = await request.body()
-    compressed = request.headers.get("Content-Encoding") == "gzip"
-    session.update(json.loads(gzip.decompress(body) if compressed else body)["data"].get("SESSION_PARAMETERS", {}))
-    return await server.login_request(request)
+async def login(api, request):
+    session.update((await connector_api._read_json_body(request))["data"]["SESSION_PARAMETERS"])
+    return await original_login(api, request)
+
+
+def upload(request, storage, spec):
+    content = json.loads(original_upload(request, storage, spec).body)
+    content["data"]["stageInfo"] = {"locationType": "LOCAL_FS", "location": spec.directory, "creds": {}}
+    return JSONResponse(content)
 
 
 def respond(content, **options):
     result = content.get("data") or {}
-    if result.get("queryResultFormat") == "arrow":
-        arrow = base64.b64decode(result.pop("rowsetBase64"))
-        columns = pyarrow.ipc.open_stream(arrow).read_all().columns if arrow else []
-        result["rowset"] = [list(map(cell, row)) for row in zip(*(column.to_pylist() for column in columns))]
-        result["queryResultFormat"] = "json"
-        if result["rowset"] and str(result["rowset"][0][0]).startswith("chunk"):
-            split_into_chunks(result)
+    if result.get("rowset") and str(result["rowset"][0][0]).startswith("chunk"):
+        split_into_chunks(result)
     return JSONResponse(content, **options)
 
 
-server.app.routes[:0] = [
-    Route("/session/v1/login-request", login, methods=["POST"]),
-    Route("/chunks/{n:int}", lambda request: Response(json.dumps(chunks[request.path_params["n"]]))),
-]
-server.JSONResponse = respond
-server.gcs_stage_info = lambda _request, _statement, upload: upload["stageInfo"]
-server.shared_fs = FakeSnow(db_path=data)
-uvicorn.run(server.app, host="127.0.0.1", port=int(port), access_log=False)
+connector_api.ConnectorApi.login_request = login
+connector_api.ConnectorApi._upload_response = staticmethod(upload)
+connector_api.JSONResponse = respond
+app = create_app(db_path=data)
+app.routes.insert(0, Route("/chunks/{n:int}", lambda request: Response(json.dumps(chunks[request.path_params["n"]]))))
+uvicorn.run(app, host="127.0.0.1", port=int(port), access_log=False)
