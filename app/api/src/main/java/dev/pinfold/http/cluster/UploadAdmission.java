@@ -11,6 +11,7 @@ import dev.pinfold.model.PinIntent;
 import dev.pinfold.model.PinRequest;
 import dev.pinfold.model.PinSpec;
 import dev.pinfold.model.PlacementNotes;
+import dev.pinfold.model.RequestRef;
 import dev.pinfold.pins.Outcome;
 import dev.pinfold.pins.PinBatches;
 import dev.pinfold.pins.quotas.Reservations;
@@ -25,7 +26,6 @@ import java.util.Objects;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Decides whether content on the receiving daemon becomes an owner's pins. The uploads of all
@@ -194,14 +194,9 @@ public final class UploadAdmission implements AutoCloseable {
   }
 
   private PinSpec existing(Owner current, @Nullable Pin pin) {
-    if (pin == null) {
-      return PinSpec.DEFAULT;
-    }
-    return Stream.ofNullable(pin.requests().keyed(current.number()))
-        .flatMap(ref -> Stream.ofNullable(uploads.store().request(ref.id())))
-        .map(PinRequest::spec)
-        .findFirst()
-        .orElse(PinSpec.DEFAULT);
+    RequestRef ref = pin == null ? null : pin.requests().keyed(current.number());
+    PinRequest request = ref == null ? null : uploads.store().request(ref.id());
+    return request == null ? PinSpec.DEFAULT : request.spec();
   }
 
   @Override

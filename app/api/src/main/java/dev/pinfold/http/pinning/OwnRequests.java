@@ -20,7 +20,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Finds the calling owner's requests. Other owners' requests are treated as nonexistent.
@@ -67,7 +66,7 @@ final class OwnRequests {
     if (pin == null) {
       return Optional.empty();
     }
-    return Stream.ofNullable(pin.requests().keyed(owner.number())).map(RequestRef::id).findAny();
+    return Optional.ofNullable(pin.requests().keyed(owner.number())).map(RequestRef::id);
   }
 
   /// Returns the request with this ID.

@@ -19,9 +19,9 @@ import dev.pinfold.pins.service.Outages;
 import dev.pinfold.pins.service.Peers;
 import dev.pinfold.pins.service.QuotaFailures;
 import java.time.Instant;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -148,19 +148,13 @@ final class PinStatusJson {
 
   /// Loads the pins of requests, for their sizes, peers and errors.
   private Map<Cid, Pin> pins(List<PinRequest> requests) {
-
     List<Cid> cids = requests.stream().map(PinRequest::cid).distinct().toList();
-
     if (cids.isEmpty()) {
       return Map.of();
     }
-    Map<Cid, Pin> pins = new HashMap<>();
-    for (Pin pin : PinBatches.abridged(store, cids)) {
-      if (pin != null) {
-        pins.put(pin.cid(), pin);
-      }
-    }
-    return pins;
+    return PinBatches.abridged(store, cids).stream()
+        .filter(Objects::nonNull)
+        .collect(Collectors.toMap(Pin::cid, pin -> pin));
   }
 
   /// Returns why a request has failed or is still waiting, as far as its peers have reported that.
