@@ -681,6 +681,10 @@
             <!-- Standard output of a test goes to target/surefire-reports, so that the log ends with the summary. -->
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
             <trimStackTrace>false</trimStackTrace>
+            <!-- The stages of the Snowflake emulator are local directories, which the driver rejects by default. -->
+            <environmentVariables>
+              <SNOWFLAKE_ENABLE_LOCAL_FS_STAGE>true</SNOWFLAKE_ENABLE_LOCAL_FS_STAGE>
+            </environmentVariables>
           </configuration>
         </plugin>
         <plugin>

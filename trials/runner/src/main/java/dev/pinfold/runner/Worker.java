@@ -70,6 +70,9 @@ final class Worker {
         new ProcessBuilder(command).directory(job.module().directory().toFile());
     // Test JVMs find their shared Cassandra node through this variable, as they do under Maven.
     builder.environment().put("MAVEN_PROJECTBASEDIR", job.module().root().toString());
+    // The stages of the Snowflake emulator are local directories, which the driver rejects by
+    // default.
+    builder.environment().put("SNOWFLAKE_ENABLE_LOCAL_FS_STAGE", "true");
     process = builder.redirectErrorStream(true).redirectOutput(toOutput).start();
     process.getOutputStream().close();
     output = Files.newInputStream(outputFile);

@@ -55,6 +55,7 @@ final class SnowflakeTest extends WarehouseContract {
     Properties options = new Properties();
     options.setProperty("disablePlatformDetection", "true");
     options.setProperty("CLIENT_OUT_OF_BAND_TELEMETRY_ENABLED", "false");
+    options.setProperty("JDBC_QUERY_RESULT_FORMAT", "JSON");
     options.setProperty("user", "pinfold");
     options.setProperty("password", Systems.SECRET);
     String url = "jdbc:" + system.url("snowflake", "/?ssl=off&account=test&db=pins&schema=feeds");

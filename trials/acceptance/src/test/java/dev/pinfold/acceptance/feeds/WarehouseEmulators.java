@@ -65,13 +65,15 @@ public final class WarehouseEmulators implements Closeable {
     return Files.writeString(directory.resolve("pinfold.yaml"), yaml);
   }
 
-  /// Returns the variables that keep both vendors' libraries away from cloud metadata addresses.
+  /// Returns the variables that keep both vendors' libraries away from cloud metadata addresses,
+  /// and allow the emulator's local stages.
   public List<String> environment() throws IOException {
     return List.of(
         "GOOGLE_APPLICATION_CREDENTIALS=" + serviceAccount("ambient"),
         "NO_GCE_CHECK=true",
         "GCE_METADATA_HOST=127.0.0.1:" + tokens.getAddress().getPort(),
-        "SNOWFLAKE_DISABLE_PLATFORM_DETECTION=true");
+        "SNOWFLAKE_DISABLE_PLATFORM_DETECTION=true",
+        "SNOWFLAKE_ENABLE_LOCAL_FS_STAGE=true");
   }
 
   /// Returns the directory in which the Snowflake emulator expects its clients' uploads.
