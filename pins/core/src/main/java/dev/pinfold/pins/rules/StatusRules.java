@@ -130,10 +130,7 @@ final class StatusRules {
         PinStatus.of(
             replicas(after, request), Math.max(1, request.replicationMin()), PinStatus.QUEUED);
     if (status == PinStatus.PINNED) {
-      return request.unchecked()
-              || (topology == null && request.label() != null && !isOnlyClassPinned())
-          ? PinStatus.PINNING
-          : status;
+      return request.unchecked() || !hasMinimumInClass(request) ? PinStatus.PINNING : status;
     }
     // The pin decides whether the reports of an exceeded quota are enough.
     if (OverQuota.hasFailed(after)) {
@@ -144,6 +141,22 @@ final class StatusRules {
             && after.status() != PinStatus.PINNED
         ? PinStatus.PINNING
         : status;
+  }
+
+  /// A peer whose tags this server does not know yet proves nothing. The sweep after its first
+  /// heartbeat decides again.
+  private boolean hasMinimumInClass(RequestRef request) {
+    Topology known = topology;
+    if (request.label() == null || known == null) {
+      return request.label() == null || isOnlyClassPinned();
+    }
+    Topology.Pool pool = known.pool(request.className());
+    return after.placementsFor(request.mode()).entrySet().stream()
+            .filter(each -> each.getValue().status().isSettled())
+            .map(Map.Entry::getKey)
+            .filter(peer -> known.nodes().containsKey(peer) && pool.contains(peer))
+            .count()
+        >= Math.max(1, request.replicationMin());
   }
 
   /// Without the peers' tags, only the pin's status shows that a class has its replicas.
