@@ -6,6 +6,7 @@ import dev.pinfold.model.PinSpec;
 import dev.pinfold.model.Placement;
 import dev.pinfold.model.RequestId;
 import java.time.Instant;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /// A change to the requests or placements of one pin. A store applies it atomically.
@@ -17,9 +18,9 @@ public sealed interface Command {
   /// Makes a request, or changes the one that the owner has.
   ///
   /// @param id of the request, if one is made; with `expectedVersion`, that of an unkeyed one to
-  ///     change
+  ///   change
   /// @param keyed whether the owner has one such request on the CID, which this changes if it is
-  ///     there
+  ///   there
   /// @param created as the client says it
   /// @param expectedVersion of the request that is to be changed; null for any, or none
   record Want(
@@ -56,7 +57,7 @@ public sealed interface Command {
   /// Allocates the peers again.
   ///
   /// @param without a removed peer, which will never acknowledge: its placement is dropped; null
-  ///     for none
+  ///   for none
   /// @param expectedVersion of the pin; null for any
   record Assign(
       Cid cid, Allocator allocator, @Nullable String without, @Nullable Long expectedVersion)
@@ -66,10 +67,10 @@ public sealed interface Command {
   ///
   /// @param epoch of the assignment
   /// @param error the reason for a failure, or with `PINNING` what the peer is waiting for; else
-  ///     empty
+  ///   empty
   /// @param size of the content in bytes; 0 if unknown
   /// @param allocator for what follows from it: another peer where one has given up, fewer where
-  ///     there are too many; null to leave that
+  ///   there are too many; null to leave that
   record Acknowledge(
       Cid cid,
       String peer,
@@ -124,7 +125,12 @@ public sealed interface Command {
   /// Retries failed placements.
   ///
   /// @param peer where; null for everywhere
-  record Recover(Cid cid, @Nullable String peer) implements Command {}
+  /// @param owners selects the owners whose failed requests wait again; null for all
+  record Recover(Cid cid, @Nullable String peer, @Nullable IntPredicate owners) implements Command {
+    public Recover(Cid cid, @Nullable String peer) {
+      this(cid, peer, null);
+    }
+  }
 
   /// The result of a check of what a peer holds, whatever it reported before.
   ///

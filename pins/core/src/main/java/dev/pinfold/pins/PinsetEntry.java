@@ -2,7 +2,9 @@ package dev.pinfold.pins;
 
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinSpec;
+import dev.pinfold.model.RequestRef;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 
 /// The pinset's view of a [Pin], without requests and placements. A store may pass strings as
@@ -23,11 +25,10 @@ public interface PinsetEntry {
     void text(byte[] utf8, int start, int length);
 
     default void entries(Map<String, String> entries) {
-      entries.forEach(
-          (key, value) -> {
-            key(key);
-            text(value);
-          });
+      entries.forEach((key, value) -> {
+        key(key);
+        text(value);
+      });
     }
   }
 
@@ -42,6 +43,10 @@ public interface PinsetEntry {
 
   /// The spec of the leading request. Its metadata may be left out.
   PinSpec options();
+
+  /// Returns the [kinds][dev.pinfold.model.Requests#kinds] of the requests if there are several, or
+  /// an empty list.
+  List<RequestRef> shared();
 
   /// How many peers must hold it; of a released pin, had to.
   int replicationMin();

@@ -1,5 +1,6 @@
 package dev.pinfold.pins;
 
+import dev.pinfold.model.Charges;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinSpec;
 import dev.pinfold.model.Placement;
@@ -183,7 +184,8 @@ public final class Topology {
     List<Requirement> visible = Requirement.of(view);
     Map<String, Placement> placements = new TreeMap<>(pin.placements());
     placements.keySet().removeIf(peer -> isOutside(visible, peer) && !isOutside(all, peer));
-    return view.withAllocations(pin.allocations().stream().filter(placements::containsKey).toList())
+    return view.withSize(Charges.expected(pin, view.mode()))
+        .withAllocations(pin.allocations().stream().filter(placements::containsKey).toList())
         .with(placements, pin.statusOf(own.getFirst()), pin.updated(), pin.version());
   }
 

@@ -2,7 +2,9 @@ package dev.pinfold.pins;
 
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinSpec;
+import dev.pinfold.model.RequestRef;
 import java.time.Instant;
+import java.util.List;
 
 /// A [PinsetEntry] backed by a fully decoded pin.
 record WholePin(Pin pin) implements PinsetEntry {
@@ -20,6 +22,11 @@ record WholePin(Pin pin) implements PinsetEntry {
   @Override
   public PinSpec options() {
     return pin.spec();
+  }
+
+  @Override
+  public List<RequestRef> shared() {
+    return pin.requests().size() > 1 ? pin.requests().kinds() : List.of();
   }
 
   @Override

@@ -5,7 +5,9 @@ import dev.pinfold.http.json.Json;
 import dev.pinfold.http.json.JsonWriter;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
+import dev.pinfold.model.PinMode;
 import dev.pinfold.model.PinSpec;
+import dev.pinfold.model.PinType;
 import dev.pinfold.model.PlacementNotes;
 import dev.pinfold.model.Rfc3339;
 import dev.pinfold.pins.PinsetEntry;
@@ -37,8 +39,25 @@ public final class ClusterJson {
     return Json.document(json -> pin(PinsetEntry.of(pin), true, json));
   }
 
-  private static void pin(PinsetEntry pin, boolean made, JsonWriter json) {
+  /// Writes a pin for an export. One with several requests has no expiry, because that of its
+  /// leading request would remove the content of the others.
+  public static void exported(PinsetEntry pin, JsonWriter json) {
     PinSpec spec = pin.options();
+    pin(pin, pin.shared().isEmpty() ? spec : spec.toBuilder().expireAt(null).build(), false, json);
+  }
+
+  private static void pin(PinsetEntry pin, boolean made, JsonWriter json) {
+    pin(pin, pin.options(), made, json);
+  }
+
+  /// The mode satisfies all requests, as the replication factors do.
+  private static void pin(PinsetEntry pin, PinSpec leading, boolean made, JsonWriter json) {
+    PinSpec spec =
+        leading.mode() == PinMode.DIRECT
+                && leading.type() == PinType.DATA
+                && pin.shared().stream().anyMatch(ref -> ref.mode() == PinMode.RECURSIVE)
+            ? leading.toBuilder().mode(PinMode.RECURSIVE).build()
+            : leading;
     Cid pinUpdate = spec.pinUpdate();
     Cid reference = spec.reference();
     Instant expireAt = spec.expireAt();

@@ -18,6 +18,7 @@ import dev.pinfold.pins.rules.OverQuota;
 import dev.pinfold.pins.service.Outages;
 import dev.pinfold.pins.service.Peers;
 import dev.pinfold.pins.service.QuotaFailures;
+import dev.pinfold.pins.states.RequestState;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -99,6 +100,9 @@ final class PinStatusJson {
     String error = status == PinStatus.PINNED ? "" : details(pin, status);
     if (pin != null && error.isEmpty()) {
       error = topology.waitReason(pin, request.spec());
+    }
+    if (error.isEmpty() && status == PinStatus.FAILED) {
+      error = RequestState.ATTEMPTS_FAILED;
     }
     if (pin != null && pin.hasRejected(request.id())) {
       error = OverQuota.REJECTED;

@@ -409,6 +409,39 @@ class ImportExportTest {
   }
 
   @Test
+  void export_ledByAnExpiringDirectRequest_keepsTheContentOfTheOthers() {
+    Cid cid = Cid.parse(TestServer.cid("shared"));
+    PinSpec leading =
+        new PinSpec.Builder()
+            .mode(PinMode.DIRECT)
+            .expireAt(server.now().plusSeconds(3_600))
+            .build();
+    server
+        .services
+        .pins()
+        .want(server.owners.ensure("alice"), Wish.of(cid, PinSpec.DEFAULT, false));
+    server.services.pins().want(server.owners.ensure("bob"), Wish.of(cid, leading, true));
+
+    JsonNode line = server.get("/v1/export").lines().getFirst();
+    assertEquals("recursive", line.path("mode").asText());
+    assertEquals(-1, line.path("max_depth").asInt());
+    assertEquals("0001-01-01T00:00:00Z", line.path("expire_at").asText());
+  }
+
+  @Test
+  void import_withHigherFactorsThanAnUnkeyedRequest_addsARequest() {
+    server.beat("p1", "s1");
+    Cid cid = Cid.parse(TestServer.cid("few"));
+    PinSpec one = new PinSpec.Builder().replication(1, 1).build();
+    server.services.pins().want(server.owners.ensure("alice"), Wish.of(cid, one, false));
+
+    String line =
+        "{\"cid\":\"%s\",\"replication_factor_min\":1,\"replication_factor_max\":2}".formatted(cid);
+    checkEnd(server.post(IMPORT, line), 1, 1, 0);
+    assertEquals(2, server.get("/v1/pins?owner=alice").json().findValues("cid").size());
+  }
+
+  @Test
   void import_ofUnkeyedRequests_addsOnlyWhatTheyDoNotKeep() {
     Owner alice = server.owners.ensure("alice");
     StringBuilder list = new StringBuilder("cid\n");

@@ -14,6 +14,7 @@ import dev.pinfold.pins.Topology;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /// Derives the status of each request from the replicas that satisfy its mode and class.
@@ -48,7 +49,13 @@ final class StatusRules {
     }
     Pin before = change.before();
     StatusRules rules = new StatusRules(Objects.requireNonNullElse(before, after), after, command);
+    if (command instanceof Command.Recover) {
+      // The effect of a recovery depends on the owner, and so can differ within a kind.
+      Requests recovered = after.requests().map(ref -> ref.withStatus(rules.ofExisting(ref)));
+      return recovered.equals(after.requests()) ? after.requests() : recovered;
+    }
     Requests requests = after.requests().withStatuses(rules::ofExisting);
+
     RequestRef wanted =
         command instanceof Command.Want ? requests.find(change.put().getFirst().id()) : null;
     if (wanted == null || wanted.id().isRetention()) {
@@ -97,7 +104,11 @@ final class StatusRules {
         switch (command) {
           case Command.Want _, Command.Release _, Command.HandOver _ ->
               previous == PinStatus.PINNED || previous == PinStatus.FAILED;
-          case Command.Recover _ -> false;
+          case Command.Recover(_, _, IntPredicate owners) ->
+              owners != null
+                  && !owners.test(request.owner())
+                  && previous == PinStatus.FAILED
+                  && derived != PinStatus.PINNED;
           case Command.Assign _, Command.Acknowledge _, Command.Verify _ ->
               request.status() == PinStatus.FAILED && derived != PinStatus.PINNED;
         };

@@ -970,7 +970,9 @@ public final class PinService {
             .toList();
     List<Outcome> recovered =
         writer.apply(
-            cids.stream().map(cid -> Submission.of(new Command.Recover(cid, peer))).toList());
+            cids.stream()
+                .map(cid -> Submission.of(new Command.Recover(cid, peer, owners)))
+                .toList());
     if (!assignments.isEmpty()) {
       writer.apply(assignments);
     }

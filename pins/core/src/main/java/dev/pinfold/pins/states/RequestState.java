@@ -17,6 +17,10 @@ public enum RequestState {
   UNAVAILABLE,
   FAILED;
 
+  /// The error of a failed request while its peers are attempting the same CID again.
+  public static final String ATTEMPTS_FAILED =
+      "all attempts for this request have failed; pin it again to retry";
+
   /// Returns the name in the admin API.
   public String word() {
     return name().toLowerCase(Locale.ROOT);

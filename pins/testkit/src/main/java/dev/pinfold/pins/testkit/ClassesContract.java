@@ -12,6 +12,7 @@ import dev.pinfold.base.access.Actor;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinIntent;
+import dev.pinfold.model.PinMode;
 import dev.pinfold.model.PinRequest;
 import dev.pinfold.model.PinSpec;
 import dev.pinfold.model.PinStatus;
@@ -227,6 +228,17 @@ abstract class ClassesContract extends ContractSection {
     paused.clear();
     run();
     assertEquals(1, store.requestCounts(alice.number()).get(PinStatus.PINNED));
+  }
+
+  @Test
+  void view_directRequestBesideARecursiveOneOfAnotherClass_omitsTheSizeOfTheDag() {
+    Cid dag = Samples.v0(9);
+    want(bob, dag, PinSpec.DEFAULT);
+    work(pin(dag));
+    RequestId id = want(alice, dag, new PinSpec.Builder().mode(PinMode.DIRECT).build()).id();
+
+    assertEquals(SIZE, pin(dag).size());
+    assertEquals(0, Objects.requireNonNull(services.peers().topology().view(pin(dag), id)).size());
   }
 
   @Test

@@ -127,6 +127,11 @@ abstract class StatusesContract extends ContractSection {
     done(new Command.Recover(CID, null));
     assertStatus(QUEUED, alice);
     assertStatus(QUEUED, bob);
+
+    exhaustAttempts();
+    done(new Command.Recover(CID, null, owner -> owner == BOB));
+    assertStatus(FAILED, alice);
+    assertStatus(QUEUED, bob);
   }
 
   @Test

@@ -127,6 +127,7 @@ public final class PinJson {
               ? RequestState.RETRYING
               : state;
       error = pin.isReleased() ? OverQuota.REJECTED : failure(pin);
+      error = error.isEmpty() && status == PinStatus.FAILED ? RequestState.ATTEMPTS_FAILED : error;
     }
     String waiting =
         pin == null || status == PinStatus.FAILED
