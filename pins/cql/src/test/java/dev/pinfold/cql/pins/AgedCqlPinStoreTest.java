@@ -109,6 +109,7 @@ class AgedCqlPinStoreTest extends PinStoreContract {
     Writers writers =
         new Writers(cql, "test", LeaseTimes.DEFAULT, databaseClock(), System::nanoTime);
     writers.start();
+    writers.startUpgrade();
     return CqlPinStore.open(cql, new PinRules(retries), clock, writers, KnownPins.careful());
   }
 

@@ -99,6 +99,7 @@ class KnownPinsTest {
 
   private static CqlPinStore open(Cql cql) {
     Writers writers = Writers.open(cql, "node", TIMES);
+    writers.startUpgrade();
     return CqlPinStore.open(cql, RULES, CLOCK, writers, KnownPins.bold());
   }
 
@@ -341,13 +342,12 @@ class KnownPinsTest {
         RandomClient client = new RandomClient(i, 700 + i, cids, NOW);
         CqlPinStore store = i % 2 == 0 ? one : other;
         clients.add(
-            threads.submit(
-                () -> {
-                  for (int n = 0; n < 60; n++) {
-                    client.ask(store, recorder);
-                  }
-                  return client;
-                }));
+            threads.submit(() -> {
+              for (int n = 0; n < 60; n++) {
+                client.ask(store, recorder);
+              }
+              return client;
+            }));
       }
       for (Future<?> client : clients) {
         client.get();

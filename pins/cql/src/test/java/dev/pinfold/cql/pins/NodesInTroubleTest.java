@@ -83,6 +83,7 @@ class NodesInTroubleTest {
     for (String node : List.of("one", "other")) {
       Cql cql = cluster.cql();
       Writers writers = new Writers(cql, node, TIMES, Clock.systemUTC(), System::nanoTime);
+      writers.startUpgrade();
       stores.add(CqlPinStore.open(cql, RULES, CLOCK, writers, KnownPins.bold()));
       writers.start();
     }
@@ -110,11 +111,10 @@ class NodesInTroubleTest {
         RandomClient client = new RandomClient(i, seed + i, CIDS, NOW);
         CqlPinStore store = stores.get(i % stores.size());
         clients.add(
-            threads.submit(
-                () -> {
-                  ask(client, store);
-                  return client;
-                }));
+            threads.submit(() -> {
+              ask(client, store);
+              return client;
+            }));
       }
     }
 

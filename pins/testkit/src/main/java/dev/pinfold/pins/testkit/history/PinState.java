@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The state of one pin that determines later responses.
 ///
-/// @param requests the pin's requests, with the pin's status
+/// @param requests the pin's requests, with their statuses
 /// @param past the outcomes of operations, by owner and id
 /// @param version the version of the last change, even if it removed the pin
 record PinState(
