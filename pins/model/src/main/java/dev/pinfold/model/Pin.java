@@ -132,6 +132,12 @@ public record Pin(
     return request != null && request.isRejected();
   }
 
+  /// Returns whether the request with this id was rejected by its owner's byte quota.
+  public boolean hasRejectedOnQuota(RequestId id) {
+    RequestRef request = requests.find(id);
+    return request != null && request.isRejected() && !request.isDetached();
+  }
+
   /// Returns whether any request has a storage class.
   public boolean hasClasses() {
     for (RequestRef request : requests.kinds()) {

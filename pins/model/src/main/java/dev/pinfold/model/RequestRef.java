@@ -129,7 +129,18 @@ public record RequestRef(
     return new RequestRef(id, keyed, PinMode.DIRECT, 1, 0, label, tier, null, false);
   }
 
-  /// Returns whether the request has [failed][#rejected] whatever the status of its pin.
+  /// Returns the summary of this request after it has used up its attempts, and another owner's
+  /// have started. It is like a [#rejected] one, but no quota is the cause.
+  public RequestRef detached() {
+    return rejected().withStatus(PinStatus.FAILED);
+  }
+
+  public boolean isDetached() {
+    return isRejected() && status == PinStatus.FAILED;
+  }
+
+  /// Returns whether the request is [#rejected] or [#detached], and so has failed whatever the
+  /// status of its pin.
   public boolean isRejected() {
     return replicationMax == 0 && replicationMin == 1 && mode == PinMode.DIRECT;
   }

@@ -39,9 +39,19 @@ public final class ClusterJson {
     return Json.document(json -> pin(PinsetEntry.of(pin), true, json));
   }
 
-  /// The mode satisfies all requests, as the replication factors do.
+  /// Writes a pin for an export. One with several requests has no expiry, because that of its
+  /// leading request would remove the content of the others.
+  public static void exported(PinsetEntry pin, JsonWriter json) {
+    PinSpec spec = pin.options();
+    pin(pin, pin.shared().isEmpty() ? spec : spec.toBuilder().expireAt(null).build(), false, json);
+  }
+
   private static void pin(PinsetEntry pin, boolean made, JsonWriter json) {
-    PinSpec leading = pin.options();
+    pin(pin, pin.options(), made, json);
+  }
+
+  /// The mode satisfies all requests, as the replication factors do.
+  private static void pin(PinsetEntry pin, PinSpec leading, boolean made, JsonWriter json) {
     PinSpec spec =
         leading.mode() == PinMode.DIRECT
                 && leading.type() == PinType.DATA

@@ -104,7 +104,7 @@ final class PinStatusJson {
     if (error.isEmpty() && status == PinStatus.FAILED) {
       error = RequestState.ATTEMPTS_FAILED;
     }
-    if (pin != null && pin.hasRejected(request.id())) {
+    if (pin != null && pin.hasRejectedOnQuota(request.id())) {
       error = OverQuota.REJECTED;
     } else if (status == PinStatus.PINNED && pin != null && outages.isUnavailable(pin)) {
       status = outages.status(pin);

@@ -409,9 +409,13 @@ class ImportExportTest {
   }
 
   @Test
-  void export_ledByADirectRequest_keepsTheContentOfTheOthers() {
+  void export_ledByAnExpiringDirectRequest_keepsTheContentOfTheOthers() {
     Cid cid = Cid.parse(TestServer.cid("shared"));
-    PinSpec leading = new PinSpec.Builder().mode(PinMode.DIRECT).build();
+    PinSpec leading =
+        new PinSpec.Builder()
+            .mode(PinMode.DIRECT)
+            .expireAt(server.now().plusSeconds(3_600))
+            .build();
     server
         .services
         .pins()
@@ -421,6 +425,7 @@ class ImportExportTest {
     JsonNode line = server.get("/v1/export").lines().getFirst();
     assertEquals("recursive", line.path("mode").asText());
     assertEquals(-1, line.path("max_depth").asInt());
+    assertEquals("0001-01-01T00:00:00Z", line.path("expire_at").asText());
   }
 
   @Test

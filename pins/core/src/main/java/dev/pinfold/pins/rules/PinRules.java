@@ -28,6 +28,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.IntPredicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -97,7 +98,8 @@ public final class PinRules {
     try {
       Change change =
           switch (command) {
-            case Command.Want want -> RequestRules.want(pin, want, requests, now, version);
+            case Command.Want want ->
+                RequestRules.want(pin, want, requests, upgraded.getAsBoolean(), now, version);
             case Command.Release release ->
                 RequestRules.release(pin, release, requests, now, version);
             case Command.HandOver over -> RequestRules.handOver(pin, over, requests, now, version);
@@ -306,7 +308,7 @@ public final class PinRules {
     return placement.failed(failed, error, now, due);
   }
 
-  private static Change recover(Pin pin, Command.Recover recover, Instant now, long version) {
+  private Change recover(Pin pin, Command.Recover recover, Instant now, long version) {
     SortedMap<String, Placement> placements = new TreeMap<>(pin.placements());
     List<PinEvent> events = new ArrayList<>();
     for (Map.Entry<String, Placement> entry : placements.entrySet()) {
@@ -322,12 +324,13 @@ public final class PinRules {
         events.add(PinEvent.on(peer, PinEvent.Kind.RECOVERED, "", now));
       }
     }
-    return !PlacementRules.dueNow(placements, now) && events.isEmpty()
-        ? unchanged(pin)
-        : changed(
-            pin,
-            pin.with(placements, PlacementRules.status(pin, placements), now, version),
-            events);
+    if (!PlacementRules.dueNow(placements, now) && events.isEmpty()) {
+      return unchanged(pin);
+    }
+    IntPredicate owners = recover.owners();
+    Pin left = owners != null && upgraded.getAsBoolean() ? FailedRequests.detach(pin, owners) : pin;
+    return changed(
+        pin, left.with(placements, PlacementRules.status(left, placements), now, version), events);
   }
 
   private static Change verify(@Nullable Pin pin, Command.Verify found, Instant now, long version) {

@@ -43,6 +43,7 @@ final class RequestRules {
       @Nullable Pin pin,
       Command.Want want,
       Function<RequestId, @Nullable PinRequest> requests,
+      boolean upgraded,
       Instant now,
       long version) {
     PinSpec spec = want.spec();
@@ -68,6 +69,8 @@ final class RequestRules {
     List<PinEvent> events = new ArrayList<>();
     if (before == null && !id.isRetention() && OverQuota.hasFailed(found)) {
       found = OverQuota.rejectFailed(found, now, events);
+    } else if (upgraded && !id.isRetention()) {
+      found = FailedRequests.detach(found, owner -> owner == id.owner());
     }
     Requests refs = with(found.requests(), RequestRef.of(id, want.keyed(), spec));
     if (refs.size() > LARGE_REQUESTS_MAX

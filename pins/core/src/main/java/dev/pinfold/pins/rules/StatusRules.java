@@ -96,7 +96,7 @@ final class StatusRules {
 
   private @Nullable PinStatus ofExisting(RequestRef request) {
     if (!request.isActive() || request.id().isRetention()) {
-      return null;
+      return request.isDetached() ? PinStatus.FAILED : null;
     }
     PinStatus previous = previous(request);
     PinStatus derived = derive(request, previous == PinStatus.PINNED);

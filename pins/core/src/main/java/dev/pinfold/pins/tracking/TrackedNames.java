@@ -285,7 +285,7 @@ public final class TrackedNames {
     if (services.pins().isDenied(pin.cid())) {
       return new NameError(ErrorCodes.CID_DENIED, PinRules.DENIED, pin.updated(), pin.cid());
     }
-    if (pin.hasRejected(version.request()) || OverQuota.hasFailed(pin)) {
+    if (pin.hasRejectedOnQuota(version.request()) || OverQuota.hasFailed(pin)) {
       return new NameError(ErrorCodes.QUOTA_EXCEEDED, OverQuota.REJECTED, pin.updated(), pin.cid());
     }
     if (pin.statusOf(version.request()) != PinStatus.FAILED) {

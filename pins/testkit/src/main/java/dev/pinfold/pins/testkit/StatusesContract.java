@@ -99,7 +99,7 @@ abstract class StatusesContract extends ContractSection {
   }
 
   @Test
-  void status_failedRequestBesideANewOne_staysFailedUntilTheContentIsStored() {
+  void status_failedRequestBesideANewOne_staysFailedAndUnbilledUntilItIsRepeated() {
     PinRequest alice = want(ALICE, ONE);
     exhaustAttempts();
     PinRequest bob = want(BOB, ONE);
@@ -108,9 +108,14 @@ abstract class StatusesContract extends ContractSection {
     assertStatus(PINNING, bob);
     assertStatus(FAILED, alice);
 
-    settle(CID);
+    report("p1", Observation.PINNED, "", DAG_BYTES, 0);
     assertStatus(PINNED, bob);
+    assertStatus(FAILED, alice);
+    assertEquals(0, store.usage().of(ALICE).bytes());
+
+    want(ALICE, ONE);
     assertStatus(PINNED, alice);
+    assertEquals(DAG_BYTES, store.usage().of(ALICE).bytes());
   }
 
   @Test
@@ -122,8 +127,6 @@ abstract class StatusesContract extends ContractSection {
     assertStatus(QUEUED, alice);
 
     exhaustAttempts();
-    want(BOB, ONE);
-    assertStatus(FAILED, alice);
     done(new Command.Recover(CID, null));
     assertStatus(QUEUED, alice);
     assertStatus(QUEUED, bob);
@@ -132,6 +135,10 @@ abstract class StatusesContract extends ContractSection {
     done(new Command.Recover(CID, null, owner -> owner == BOB));
     assertStatus(FAILED, alice);
     assertStatus(QUEUED, bob);
+
+    report("p1", Observation.PINNED, "", DAG_BYTES, 0);
+    assertStatus(FAILED, alice);
+    assertEquals(0, store.usage().of(ALICE).bytes());
   }
 
   @Test

@@ -5,8 +5,10 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeSet;
 
@@ -15,6 +17,7 @@ import java.util.TreeSet;
 final class Answers {
 
   private static final JsonMapper JSON = new JsonMapper();
+  private static final String NO_EXPIRY = "\"expire_at\":\"0001-01-01T00:00:00Z\"";
   private static final String BORDER = "\t";
 
   /// A server brings what it has stored up to date when it starts.
@@ -33,7 +36,7 @@ final class Answers {
       throws IOException {
     List<String> differences = new ArrayList<>();
     TreeSet<String> more = new TreeSet<>(today.keySet());
-    for (String line : released) {
+    for (String line : withoutSharedExpiry(released)) {
       String question = line.substring(0, line.indexOf(BORDER));
       if (StatusOfPins.decides(question)) {
         continue;
@@ -61,7 +64,7 @@ final class Answers {
       throws IOException {
     List<String> differences = new ArrayList<>();
     TreeSet<String> more = new TreeSet<>(today.keySet());
-    for (String line : released) {
+    for (String line : withoutSharedExpiry(released)) {
       String question = line.substring(0, line.indexOf(BORDER));
       more.remove(question);
       JsonNode then = JSON.readTree(line.substring(question.length()));
@@ -100,5 +103,23 @@ final class Answers {
       return "";
     }
     return released.equals(today) ? "" : " was " + released + ", is " + today;
+  }
+
+  /// The releases exported a CID with several requests with the expiry of one of them. It must now
+  /// have none.
+  private static List<String> withoutSharedExpiry(List<String> released) throws IOException {
+    Set<String> exports = new HashSet<>();
+    for (String line : released) {
+      JsonNode pin = JSON.readTree(line.substring(line.indexOf(BORDER)));
+      if (line.startsWith("admin /v1/pins/") && pin.path("requests").size() > 1) {
+        exports.add("admin /v1/export " + pin.path("cid").asText());
+      }
+    }
+    return released.stream()
+        .map(line ->
+            exports.contains(line.substring(0, line.indexOf(BORDER)))
+                ? line.replaceFirst("\"expire_at\":\"[^\"]+\"", NO_EXPIRY)
+                : line)
+        .toList();
   }
 }

@@ -200,6 +200,7 @@ final class Accounts {
     for (Clients.Accepted request : world.clients.requests()) {
       Block root = request.root();
       if (world.clients.isOverQuota(request)
+          && !world.clients.isDetached(request)
           && !mayExceed(root)
           && !world.lies.wasUncontested(root)) {
         throw new Violation(

@@ -145,7 +145,13 @@ final class Clients {
     return request.root.equals(pinned.get(request.key()));
   }
 
-  /// Returns whether a request is listed as failed because of a quota.
+  /// [RequestStatuses] checks that only a failed request without a replica is detached.
+  boolean isDetached(Accepted request) {
+    Pin pin = world.servers.store.pin(request.root.cid());
+    return pin != null && pin.hasRejected(request.id) && !pin.hasRejectedOnQuota(request.id);
+  }
+
+  /// Returns whether a request is listed as failed because of a quota, or is detached.
   boolean isOverQuota(Accepted request) {
     Pin pin = world.servers.store.pin(request.root.cid());
     return pin != null

@@ -6,7 +6,6 @@ import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinStatus;
 import dev.pinfold.model.Placement;
 import dev.pinfold.model.PlacementStatus;
-import dev.pinfold.model.RequestRef;
 import dev.pinfold.pins.Command;
 import java.util.HashSet;
 import java.util.Set;
@@ -61,7 +60,7 @@ final class QuotaStops {
             boolean _ = isFirstSize ? stopped.add(assignment) : stopped.remove(assignment);
           }
         });
-    if (after.requests().stream().anyMatch(RequestRef::isRejected)
+    if (after.requests().stream().anyMatch(request -> after.hasRejectedOnQuota(request.id()))
         || stopped.stream().anyMatch(assignment -> assignment.cid().equals(after.cid()))) {
       exceeded.add(after.cid());
     }

@@ -23,6 +23,12 @@ record RequestStatuses(World world) {
     }
     for (RequestRef request : after.requests()) {
       RequestRef old = before.requests().find(request.id());
+      if (request.isDetached()
+          && old != null
+          && old.isActive()
+          && (before.statusOf(old) != PinStatus.FAILED || reported(before, old) > 0)) {
+        fail(after, old, "was detached, although it had a replica or had not failed");
+      }
       if (!request.isActive() || request.id().isRetention()) {
         continue;
       }

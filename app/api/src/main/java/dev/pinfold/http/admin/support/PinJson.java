@@ -126,7 +126,7 @@ public final class PinJson {
           status != PinStatus.FAILED && RequestState.isRetrying(pin)
               ? RequestState.RETRYING
               : state;
-      error = pin.isReleased() ? OverQuota.REJECTED : failure(pin);
+      error = pin.hasRejectedOnQuota(request.id()) ? OverQuota.REJECTED : failure(pin);
       error = error.isEmpty() && status == PinStatus.FAILED ? RequestState.ATTEMPTS_FAILED : error;
     }
     String waiting =

@@ -36,7 +36,7 @@ public final class ExportResource {
 
   private static void line(PinsetEntry pin, JsonWriter to) {
     if (!pin.isReleased()) {
-      ClusterJson.pin(pin, to);
+      ClusterJson.exported(pin, to);
     }
   }
 }
