@@ -13,14 +13,16 @@ import dev.pinfold.model.RequestRef;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Reads many pins with limited memory. A pin can take from a few hundred bytes to more than
-/// 64 KiB, so a count alone does not limit the size of [PinStore#pins] or [PinStore#page]. A batch
-/// is charged to the [MemoryPool] while an action works on it.
+/// Reads many pins with limited memory. A pin can take from a few hundred bytes to more than 64
+/// KiB, so a count alone does not limit the size of [PinStore#pins] or [PinStore#page]. A batch is
+/// charged to the [MemoryPool] while an action works on it.
 public final class PinBatches {
 
   /// The number of pins per read, chosen so that large ones fit into one batch.
@@ -30,6 +32,7 @@ public final class PinBatches {
 
   /// Limits the duration of one call that filters a scan.
   private static final int SCANNED_PER_RESULT = 100;
+
   private static final String CLIENT = "pin batches";
 
   /// An image exists as objects, encoded, and in a write batch while it is copied.
@@ -207,6 +210,13 @@ public final class PinBatches {
         pins.add(pin);
       }
     }
+    return pins;
+  }
+
+  /// Returns the [#existing] pins by their CIDs, in a mutable map.
+  public static Map<Cid, Pin> byCid(PinStore store, List<Cid> cids) {
+    Map<Cid, Pin> pins = new HashMap<>();
+    existing(store, cids).forEach(pin -> pins.put(pin.cid(), pin));
     return pins;
   }
 

@@ -22,7 +22,6 @@ import dev.pinfold.pins.states.RequestState;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -152,13 +151,7 @@ final class PinStatusJson {
 
   /// Loads the pins of requests, for their sizes, peers and errors.
   private Map<Cid, Pin> pins(List<PinRequest> requests) {
-    List<Cid> cids = requests.stream().map(PinRequest::cid).distinct().toList();
-    if (cids.isEmpty()) {
-      return Map.of();
-    }
-    return PinBatches.abridged(store, cids).stream()
-        .filter(Objects::nonNull)
-        .collect(Collectors.toMap(Pin::cid, pin -> pin));
+    return PinBatches.byCid(store, requests.stream().map(PinRequest::cid).distinct().toList());
   }
 
   /// Returns why a request has failed or is still waiting, as far as its peers have reported that.

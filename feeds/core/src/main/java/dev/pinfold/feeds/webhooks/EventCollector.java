@@ -206,8 +206,7 @@ final class EventCollector {
             .map(RequestEvent::cid)
             .distinct()
             .toList();
-    Map<Cid, Pin> pins = new HashMap<>();
-    PinBatches.existing(store, unmeasured).forEach(pin -> pins.put(pin.cid(), pin));
+    Map<Cid, Pin> pins = PinBatches.byCid(store, unmeasured);
     Map<Webhook, List<Message>> messages = new HashMap<>();
     for (RequestEvent event : wanted) {
       long size = size(event, pins.get(event.cid()));

@@ -48,10 +48,15 @@ public enum Cause {
     if (error.startsWith("the peer's disk has failed")) {
       return DISK_FAULT;
     }
-    if (error.endsWith("no space left on device") || error.endsWith("disk quota exceeded")) {
+    if (endsOnFullDisk(error)) {
       return DISK_FULL;
     }
     return error.startsWith("no provider found for ") ? NO_ROOT : OTHER;
+  }
+
+  /// Returns whether the daemon's last write has failed on a full disk, also during a repair.
+  public static boolean endsOnFullDisk(String error) {
+    return error.endsWith("no space left on device") || error.endsWith("disk quota exceeded");
   }
 
   /// Returns whether the peer lacks disk space for the content.

@@ -27,7 +27,6 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -123,7 +122,7 @@ public final class FetchLimits {
       return Set.of();
     }
     List<Command.Verify> held = found.stream().filter(Command.Verify::held).toList();
-    Map<Cid, Pin> pins = pins(held.stream().map(Command::cid).toList());
+    Map<Cid, Pin> pins = PinBatches.byCid(store, held.stream().map(Command::cid).toList());
     SizeCheck check = new SizeCheck(quotas, retentions);
     pins.values().forEach(check::refreshLimits);
     Set<Command.Verify> undecided = new HashSet<>();
@@ -184,12 +183,13 @@ public final class FetchLimits {
             cids,
             () -> {
               Set<Integer> owners = new HashSet<>();
-              Map<Cid, Pin> pins = pins(cids);
+              Map<Cid, Pin> pins = PinBatches.byCid(store, cids);
               pins.values().forEach(batch.check::refreshLimits);
               pins.values().forEach(pin -> owners.addAll(batch.check.owners(pin)));
               return !stopped && owners.isEmpty()
                   ? applyUnlimited(conditional(reports, pins))
-                  : quotas.admitting(owners, () -> batch.run(reports, pins(cids)));
+                  : quotas.admitting(
+                      owners, () -> batch.run(reports, PinBatches.byCid(store, cids)));
             });
     batch.exceeded.forEach(onExceeded::accept);
     return outcomes;
@@ -233,16 +233,6 @@ public final class FetchLimits {
     if (hasSize(report) && outcome instanceof Outcome.Done(Pin after, _, _) && after != null) {
       disputes.compare(report, after);
     }
-  }
-
-  private Map<Cid, Pin> pins(List<Cid> cids) {
-    Map<Cid, Pin> pins = new HashMap<>();
-    for (Pin pin : PinBatches.abridged(store, cids)) {
-      if (pin != null) {
-        pins.put(pin.cid(), pin);
-      }
-    }
-    return pins;
   }
 
   /// Applies acknowledgements that no quota affects.

@@ -302,7 +302,7 @@ public final class PinRules {
             ? PlacementStatus.FAILED
             : PlacementStatus.UNPIN_FAILED;
     Instant due = error.equals(DENIED) ? null : retries.next(now, placement.attempts() + 1);
-    if (due == null && Cause.of(error).awaitsDisk()) {
+    if (due == null && (Cause.of(error).awaitsDisk() || Cause.endsOnFullDisk(error))) {
       due = now.plus(retries.longest());
     }
     return placement.failed(failed, error, now, due);

@@ -44,10 +44,12 @@ final class StatusRules {
 
   /// Returns the requests of the pin that a command has produced, with their new statuses.
   static Requests restate(Change change, Pin after, Command command) {
-    if (hasOneStatus(after)) {
+    Pin before = change.before();
+    // A repeated request has lost its stored status.
+    if (hasOneStatus(after)
+        && (before == null || !(command instanceof Command.Want) || hasOneStatus(before))) {
       return after.requests();
     }
-    Pin before = change.before();
     StatusRules rules = new StatusRules(Objects.requireNonNullElse(before, after), after, command);
     if (command instanceof Command.Recover) {
       // The effect of a recovery depends on the owner, and so can differ within a kind.

@@ -24,10 +24,8 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Lists and counts requests by [RequestState]. The retrying and the unavailable ones are found by
@@ -190,10 +188,7 @@ public record StateSearch(Services services) {
       return page;
     }
     List<Cid> cids = page.requests().stream().map(PinRequest::cid).distinct().toList();
-    Map<Cid, Pin> pins =
-        PinBatches.abridged(services.store(), cids).stream()
-            .filter(Objects::nonNull)
-            .collect(Collectors.toMap(Pin::cid, pin -> pin));
+    Map<Cid, Pin> pins = PinBatches.byCid(services.store(), cids);
     return new RequestSearch.Page(
         page.requests().stream()
             .filter(request -> {

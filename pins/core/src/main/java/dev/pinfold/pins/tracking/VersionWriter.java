@@ -26,7 +26,6 @@ import dev.pinfold.pins.requests.Retentions;
 import dev.pinfold.pins.service.Services;
 import dev.pinfold.pins.service.Withdrawal;
 import java.time.Instant;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -185,14 +184,7 @@ record VersionWriter(Services services, NameRecords records) {
   }
 
   Map<Cid, Pin> pinsOf(Versions versions) {
-    Map<Cid, Pin> pins = new HashMap<>();
-    for (Pin pin :
-        PinBatches.abridged(services.store(), versions.all().stream().map(Version::cid).toList())) {
-      if (pin != null) {
-        pins.put(pin.cid(), pin);
-      }
-    }
-    return pins;
+    return PinBatches.byCid(services.store(), versions.all().stream().map(Version::cid).toList());
   }
 
   /// Returns the versions that still have their request or retention.

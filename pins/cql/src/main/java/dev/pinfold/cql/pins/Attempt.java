@@ -170,7 +170,7 @@ final class Attempt {
     }
     wanted.addAll(proposal.needs(pin));
     for (RequestId id : wanted) {
-      if (Stored.ref(pin, id) != null && seen.request(id) == null) {
+      if (pin.requests().find(id) != null && seen.request(id) == null) {
         return false;
       }
     }

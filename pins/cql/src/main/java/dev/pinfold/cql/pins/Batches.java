@@ -83,7 +83,7 @@ record Batches(PinRows rows) {
       now.putIfAbsent(led.id(), led);
     }
     now.forEach((id, request) -> {
-      if (after != null && !id.equals(after.lead()) && Stored.ref(after, id) != null) {
+      if (after != null && !id.equals(after.lead()) && after.requests().find(id) != null) {
         PinRequest old = before == null || id.equals(before.lead()) ? null : attempt.before(id);
         Map<String, @Nullable Object> columns =
             Columns.changed(old == null ? Map.of() : Columns.of(old), Columns.of(request));
@@ -101,7 +101,7 @@ record Batches(PinRows rows) {
       }
     }
     RequestId lead = after == null ? null : after.lead();
-    if (lead != null && Stored.ref(before, lead) != null) {
+    if (lead != null && before.requests().find(lead) != null) {
       rowless.add(lead);
     }
     for (RequestId id : rowless) {

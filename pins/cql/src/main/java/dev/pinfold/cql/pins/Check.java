@@ -538,7 +538,7 @@ public final class Check {
         }
         ByteBuffer key = Objects.requireNonNull(row.getByteBuffer("key"));
         RequestId id = PinRows.id(key);
-        if (pin != null && Stored.ref(pin, id) != null && !id.equals(pin.lead())) {
+        if (pin != null && pin.requests().find(id) != null && !id.equals(pin.lead())) {
           sum(cid, row, Columns.of(PinRows.request(id, cid, row, PinStatus.QUEUED)));
           continue;
         }

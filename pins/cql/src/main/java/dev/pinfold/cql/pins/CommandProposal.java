@@ -39,7 +39,7 @@ record CommandProposal(PinRules rules, Submission submission, @Nullable Actor ac
     }
     switch (command()) {
       case Command.Want want -> {
-        if (Stored.ref(pin, want.id()) != null) {
+        if (pin.requests().find(want.id()) != null) {
           needs.add(want.id());
         }
         RequestRef keyed = want.keyed() ? pin.requests().keyed(want.id().owner()) : null;
@@ -49,7 +49,8 @@ record CommandProposal(PinRules rules, Submission submission, @Nullable Actor ac
       }
       case Command.Release release -> {
         RequestId id = release.id();
-        RequestRef ref = id == null ? pin.requests().keyed(release.owner()) : Stored.ref(pin, id);
+        RequestRef ref =
+            id == null ? pin.requests().keyed(release.owner()) : pin.requests().find(id);
         if (ref != null) {
           needs.add(ref.id());
           if (ref.id().equals(pin.lead())) {
@@ -58,7 +59,7 @@ record CommandProposal(PinRules rules, Submission submission, @Nullable Actor ac
         }
       }
       case Command.HandOver over -> {
-        RequestRef old = Stored.ref(pin, over.id());
+        RequestRef old = pin.requests().find(over.id());
         if (old != null) {
           needs.add(old.id());
           addLeadWithout(old, pin, needs);
@@ -90,7 +91,9 @@ record CommandProposal(PinRules rules, Submission submission, @Nullable Actor ac
               Command.Verify _ ->
               null;
         };
-    return made == null || (pin != null && Stored.ref(pin, made) != null) ? Set.of() : Set.of(made);
+    return made == null || (pin != null && pin.requests().find(made) != null)
+        ? Set.of()
+        : Set.of(made);
   }
 
   @Override

@@ -4,7 +4,6 @@ import com.datastax.oss.driver.api.core.cql.Row;
 import com.datastax.oss.driver.api.core.cql.Statement;
 import com.datastax.oss.driver.api.core.data.ByteUtils;
 import dev.pinfold.cql.pins.lists.ListWrites;
-import dev.pinfold.cql.pins.rows.Stored;
 import dev.pinfold.cql.session.Cql;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
@@ -80,7 +79,7 @@ record FormerRequests(Cql cql) {
     }
     if (tracksEdits(before)) {
       for (PinRequest request : change.put()) {
-        if (Stored.ref(before, request.id()) != null) {
+        if (before.requests().find(request.id()) != null) {
           puts.add(
               cql.prepare(RegistryLog.INSERT)
                   .bind(

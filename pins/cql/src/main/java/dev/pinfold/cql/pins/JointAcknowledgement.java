@@ -81,8 +81,8 @@ final class JointAcknowledgement implements Proposal {
     return pin == null
         ? List.of()
         : requests.stream()
-            .filter(request -> Stored.ref(pin, request.id()) != null)
-            .filter(request -> other == null || Stored.ref(other, request.id()) == null)
+            .filter(request -> pin.requests().find(request.id()) != null)
+            .filter(request -> other == null || other.requests().find(request.id()) == null)
             .map(request -> request.with(pin.statusOf(request.id())))
             .toList();
   }

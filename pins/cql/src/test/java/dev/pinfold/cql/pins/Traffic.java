@@ -71,10 +71,16 @@ final class Traffic {
         statements++;
         sent += statement.getValues().stream().mapToInt(Traffic::length).sum();
       }
+      case Row row when isEvent(row) -> {}
       case Row row ->
           received += IntStream.range(0, row.size()).map(i -> length(row.getBytesUnsafe(i))).sum();
       case null, default -> {}
     }
+  }
+
+  /// The clock selects the changes that read a pin's events to trim them, so their bytes vary.
+  private static boolean isEvent(Row row) {
+    return row.getColumnDefinitions().get(0).getTable().asInternal().equals("pin_events");
   }
 
   private static int length(ByteBuffer value) {

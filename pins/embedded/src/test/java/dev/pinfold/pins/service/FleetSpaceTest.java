@@ -175,6 +175,17 @@ class FleetSpaceTest {
   }
 
   @Test
+  void repair_onAFullDisk_neverUsesUpItsAttempts() {
+    used("a", 0);
+    want(-1);
+    for (int i = 0; i < 25; i++) {
+      report("a", "the replica is damaged: write /blocks/temp-1: no space left on device", 0);
+      assertNotNull(on("a").due());
+    }
+    assertEquals(25, on("a").attempts());
+  }
+
+  @Test
   void pinOnAllPeersWaitsOnAFullPeerUntilItHasSpace() throws InterruptedException {
     used("a", 1_000);
     want(-1);

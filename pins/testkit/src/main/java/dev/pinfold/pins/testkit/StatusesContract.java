@@ -84,6 +84,17 @@ abstract class StatusesContract extends ContractSection {
   }
 
   @Test
+  void status_unfinishedRequestIsLeftAloneAndRepeated_stillWaitsForItsMinimum() {
+    PinRequest alice = want(ALICE, ONE);
+    settle(CID);
+    PinRequest bob = want(BOB, Samples.some(3, 3));
+    done(new Command.Release(CID, ALICE, alice.id(), PEERS, null, null));
+
+    want(BOB, Samples.some(3, 3));
+    assertStatus(PINNING, bob);
+  }
+
+  @Test
   void status_higherMinimumJoinsAPinnedCid_isPinnedOnlyWithItsReplicas() {
     PinRequest alice = want(ALICE, ONE);
     settle(CID);

@@ -45,6 +45,10 @@ final class Convergence {
     assigned.add(new Replica(peer, root));
   }
 
+  boolean isAbandoned(Replica pin) {
+    return abandoned.contains(new Replica(pin.peer(), pin.root().whole()));
+  }
+
   void abandon(String peer, Block root) {
     abandoned.add(new Replica(peer, root));
   }

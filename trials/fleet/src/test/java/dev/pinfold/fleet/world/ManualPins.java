@@ -49,17 +49,23 @@ final class ManualPins {
             || isAssigned(world.hosts.get(pin.peer()), pin.root()));
   }
 
-  /// Removes the manual pins with a damaged inner block that a purge has named, as their operator
-  /// would. Kubo deletes no block while it has one. Returns whether there were any.
+  /// Removes the pins with a damaged inner block that a purge has named, as their operator would,
+  /// if they are manual or unknown to Pinfold. Kubo deletes no block while it has one. Returns
+  /// whether there were any.
   boolean removeNamed(String results) {
     boolean removed = false;
-    for (Replica pin : List.copyOf(kept)) {
-      Repository disk = world.hosts.get(pin.peer()).daemon.disk;
-      if (results.contains(pin.root().cid().toString())
-          && pin.root().dag().stream()
-              .anyMatch(block -> block.dag().size() > 1 && !disk.isIntact(block))) {
-        disk.pins.remove(pin.root());
-        removed |= kept.remove(pin);
+    for (Host host : world.hosts.values()) {
+      Repository disk = host.daemon.disk;
+      for (Block root : List.copyOf(disk.pins)) {
+        Replica pin = new Replica(host.name, root);
+        if ((kept.contains(pin) || (world.convergence.isAbandoned(pin) && !isAssigned(host, root)))
+            && results.contains(root.cid().toString())
+            && root.dag().stream()
+                .anyMatch(block -> block.dag().size() > 1 && !disk.isIntact(block))) {
+          disk.pins.remove(root);
+          kept.remove(pin);
+          removed = true;
+        }
       }
     }
     return removed;

@@ -226,7 +226,7 @@ public final class BulkResource {
       json.text("status", ErrorCodes.NOT_PINNED);
       return;
     }
-    RequestRef keyed = OwnedPinsResource.keyed(pin, owner);
+    RequestRef keyed = pin.requests().keyed(owner.number());
     Outages outages = peers.outages();
     Pin visible = peers.topology().view(pin, own).restrictedTo(own, pin.spec(), pin.created());
     json.text("status", outages.status(visible).word())

@@ -59,17 +59,12 @@ public final class OwnedPinsResource {
     Owner owner = owner(exchange);
     Cid cid = PinsResource.cid(exchange);
     Pin pin = store.pin(cid);
-    RequestRef ref = pin == null ? null : keyed(pin, owner);
+    RequestRef ref = pin == null ? null : pin.requests().keyed(owner.number());
     PinRequest request = ref == null ? null : store.request(ref.id());
     if (request == null) {
       throw Scope.notPinned(cid);
     }
     answer(exchange, request);
-  }
-
-  /// The owner's keyed request on a pin, or null.
-  public static @Nullable RequestRef keyed(Pin pin, Owner owner) {
-    return pin.requests().keyed(owner.number());
   }
 
   public void put(Exchange exchange) {

@@ -32,7 +32,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -93,12 +92,7 @@ public final class PinJson {
               .map(PinRequest::cid)
               .distinct()
               .toList();
-      Map<Cid, Pin> pins =
-          cids.isEmpty()
-              ? Map.of()
-              : PinBatches.abridged(store, cids).stream()
-                  .filter(Objects::nonNull)
-                  .collect(Collectors.toMap(Pin::cid, pin -> pin));
+      Map<Cid, Pin> pins = PinBatches.byCid(store, cids);
       some.forEach(request -> request(request, pins.get(request.cid()), details, outages, json));
     }
   }

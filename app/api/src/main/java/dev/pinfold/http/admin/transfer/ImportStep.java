@@ -3,7 +3,6 @@ package dev.pinfold.http.admin.transfer;
 import dev.pinfold.base.Backoff;
 import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
-import dev.pinfold.http.admin.pins.OwnedPinsResource;
 import dev.pinfold.http.exchange.Listed;
 import dev.pinfold.http.exchange.Listed.Change;
 import dev.pinfold.http.exchange.Listed.Wish;
@@ -310,7 +309,7 @@ final class ImportStep {
   private List<@Nullable PinRequest> present(@Nullable Owner whose, List<@Nullable Pin> pins) {
     List<@Nullable PinRequest> present = new ArrayList<>(pins.size());
     for (Pin pin : pins) {
-      RequestRef ref = pin == null || whose == null ? null : OwnedPinsResource.keyed(pin, whose);
+      RequestRef ref = pin == null || whose == null ? null : pin.requests().keyed(whose.number());
       present.add(ref == null ? null : store.request(ref.id()));
     }
     return present;

@@ -194,7 +194,7 @@ public final class PrimaryRowReader implements EntryValidator {
     Pin pin = stored.pin();
     for (Row row : requestRows) {
       RequestId id = PinRows.id(Objects.requireNonNull(row.getByteBuffer("key")));
-      if (pin != null && Stored.ref(pin, id) != null) {
+      if (pin != null && pin.requests().find(id) != null) {
         requests.put(id, PinRows.request(id, cid, row, pin.statusOf(id)));
       }
     }

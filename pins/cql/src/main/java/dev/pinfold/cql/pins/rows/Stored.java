@@ -35,7 +35,7 @@ public record Stored(@Nullable Pin pin, long version, long number, long leadVers
     if (pin == null || !id.equals(pin.lead())) {
       return null;
     }
-    RequestRef ref = ref(pin, id);
+    RequestRef ref = pin.requests().find(id);
     return ref == null
         ? null
         : new PinRequest(
@@ -46,10 +46,5 @@ public record Stored(@Nullable Pin pin, long version, long number, long leadVers
             pin.created(),
             pin.statusOf(ref),
             leadVersion);
-  }
-
-  /// The pin's reference to a request; null if the request is not on it.
-  public static @Nullable RequestRef ref(Pin pin, RequestId id) {
-    return pin.requests().find(id);
   }
 }
