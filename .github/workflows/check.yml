@@ -57,6 +57,8 @@ jobs:
         run: |
           export HOME=/root
           git config --global --add safe.directory "$GITHUB_WORKSPACE"
+          # No registry has the gateway conformance suite.
+          echo '^GatewayConformanceTest#' >>etc/expected-skips.txt
           .ci/run --all ${BASE:+--since "$BASE"} "$SUITE"
       - uses: actions/upload-artifact@v4
         if: ${{ !cancelled() }}
@@ -87,7 +89,7 @@ jobs:
         run: ./pinfold cql selftest --cql-hosts 127.0.0.1 --set cql.development=true
       - name: Run the store contract
         run: |
-          ./dev test -pl pins/cql -am -Dtest='CqlPinStoreTest*,CqlRegistryTest' \
+          ./dev check --all quick contracts -Dtest=CqlPinStoreTest,CqlRegistryTest \
             -Dpinfold.cassandra.hosts=127.0.0.1 -Dpinfold.cassandra.dc=datacenter1
       - name: Print the log of ScyllaDB
         if: ${{ failure() }}
