@@ -67,6 +67,8 @@ public final class Emptying {
     return names.length == 0
         ? keyspace.getTables().values().stream()
             .filter(table -> !KEPT.contains(name(table)))
+            // ScyllaDB's internal tables TABLE$paxos cannot be read.
+            .filter(table -> !name(table).contains("$"))
             .toList()
         : Arrays.stream(names).map(name -> keyspace.getTable(name).orElseThrow()).toList();
   }

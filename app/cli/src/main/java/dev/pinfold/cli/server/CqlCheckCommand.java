@@ -88,7 +88,7 @@ final class CqlCheckCommand implements Callable<Integer> {
     DriverCql cql = CqlSessions.open(settings.session(), Observer.NONE);
     boolean opened = false;
     try {
-      ClusterChecks.require(new ClusterChecks(cql, settings.development(), clock).run());
+      ClusterChecks.require(new ClusterChecks(cql, settings.acceptedRisks(), clock).run());
       try (CqlPinStore store =
           CqlPinStore.openToCheck(cql, new PinRules(config.retry()), clock, "pinfold cql check")) {
         opened = true;

@@ -186,7 +186,7 @@ public final class CqlCommand {
       if (status.exists()) {
         try (DriverCql cql = CqlSessions.open(config.session(), Observer.NONE)) {
           List<Checked> found =
-              new ClusterChecks(cql, config.development(), Clock.systemUTC()).runWithUpkeep();
+              new ClusterChecks(cql, config.acceptedRisks(), Clock.systemUTC()).runWithUpkeep();
           status = status.with(found);
           ranges = ClusterChecks.hasFault(found) ? null : RangeReport.read(cql);
         }

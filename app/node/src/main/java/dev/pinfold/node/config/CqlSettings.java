@@ -73,6 +73,13 @@ final class CqlSettings {
           "false",
           "Development mode: a single replica is accepted, and the server creates the"
               + " keyspace and its tables automatically.");
+  static final Setting<Boolean> ACCEPT_PERIODIC_COMMIT_LOG =
+      KEYS.define(
+          "accept-periodic-commit-log",
+          ValueTypes.flag(),
+          "false",
+          "Start on Cassandra nodes whose commitlog_sync is periodic. Acknowledged pins are then"
+              + " lost if most replicas lose power together.");
   static final Setting<Duration> DAILY_USAGE_KEPT =
       KEYS.define(
           "daily-usage-kept",

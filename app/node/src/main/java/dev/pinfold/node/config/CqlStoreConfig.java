@@ -3,6 +3,7 @@ package dev.pinfold.node.config;
 import dev.pinfold.base.DurationText;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.cql.schema.ClusterChecks.Risk;
 import dev.pinfold.cql.schema.Replication;
 import dev.pinfold.cql.session.Breaking;
 import dev.pinfold.cql.session.Contact;
@@ -18,18 +19,22 @@ import dev.pinfold.node.config.value.SecretFiles;
 import dev.pinfold.node.config.value.Setting;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The configuration of the ScyllaDB or Cassandra store.
+///
 /// @param replication the replication factors; null keeps the current ones
 /// @param development whether one replica is accepted and the server creates the tables
+/// @param acceptsPeriodicCommitLog whether Cassandra may acknowledge writes before it syncs them
 /// @param driverLog the driver's log level
 /// @param dailyUsageKept the retention of the usage counters of closed days; zero for no limit
 public record CqlStoreConfig(
     CqlConfig session,
     @Nullable Replication replication,
     boolean development,
+    boolean acceptsPeriodicCommitLog,
     LogLevel driverLog,
     Duration dailyUsageKept) {
 
@@ -66,8 +71,17 @@ public record CqlStoreConfig(
         session,
         reader.get(CqlSettings.REPLICATION),
         reader.get(CqlSettings.DEVELOPMENT),
+        reader.get(CqlSettings.ACCEPT_PERIODIC_COMMIT_LOG),
         reader.get(CqlSettings.DRIVER_LOG),
         reader.get(CqlSettings.DAILY_USAGE_KEPT));
+  }
+
+  /// Returns the risks that the checks of the cluster report as warnings, and not as faults.
+  public Set<Risk> acceptedRisks() {
+    if (development) {
+      return Set.of(Risk.values());
+    }
+    return acceptsPeriodicCommitLog ? Set.of(Risk.PERIODIC_COMMIT_LOG) : Set.of();
   }
 
   /// Builds a record. If its validation fails, records an error for the offending key and returns

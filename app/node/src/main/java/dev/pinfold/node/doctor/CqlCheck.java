@@ -23,7 +23,7 @@ final class CqlCheck {
   static List<Finding> examine(CqlStoreConfig config, Clock clock) {
     try (DriverCql cql = CqlSessions.open(config.session(), Observer.NONE)) {
       List<Finding> findings = new ArrayList<>();
-      List<Checked> found = new ClusterChecks(cql, config.development(), clock).runWithUpkeep();
+      List<Checked> found = new ClusterChecks(cql, config.acceptedRisks(), clock).runWithUpkeep();
       found.forEach(checked -> findings.add(finding(checked)));
       if (!ClusterChecks.hasFault(found)) {
         Problem misplaced = CqlPinStore.misplaced(cql);

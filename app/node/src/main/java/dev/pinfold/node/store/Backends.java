@@ -39,8 +39,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Opens each pin store at most once, by name, and closes all stores that it opened.
-/// Thread-safe.
+/// Opens each pin store at most once, by name, and closes all stores that it opened. Thread-safe.
 public final class Backends implements Mover.Opener, AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(Backends.class);
@@ -66,7 +65,7 @@ public final class Backends implements Mover.Opener, AutoCloseable {
   }
 
   /// @param replicated the replicated database, which the caller closes; null to open the database
-  ///     in the data directory
+  ///   in the data directory
   public Backends(
       NodeConfig config, NodeMetrics metrics, Clock clock, @Nullable Database replicated) {
     this.replicated = replicated;
@@ -76,6 +75,7 @@ public final class Backends implements Mover.Opener, AutoCloseable {
   }
 
   /// Prevents a server from creating an empty store while a bulk load is unfinished.
+  ///
   /// @throws ProblemException `load_unfinished`
   public static void requireNoBulkLoad(NodeConfig config) {
     Path work = LoadDirectory.of(config.databaseDirectory());
@@ -110,12 +110,11 @@ public final class Backends implements Mover.Opener, AutoCloseable {
         Arrays.stream(StoreKind.values())
             .filter(kind -> kind.word().equals(name))
             .findFirst()
-            .orElseThrow(
-                () ->
-                    new ProblemException(
-                        Problem.of(Problem.Kind.INVALID, ErrorCodes.UNKNOWN_STORE, "unknown store")
-                            .with("store", name)
-                            .with("allowed", words()))));
+            .orElseThrow(() ->
+                new ProblemException(
+                    Problem.of(Problem.Kind.INVALID, ErrorCodes.UNKNOWN_STORE, "unknown store")
+                        .with("store", name)
+                        .with("allowed", words()))));
   }
 
   private static List<String> words() {
@@ -147,11 +146,10 @@ public final class Backends implements Mover.Opener, AutoCloseable {
 
   /// Returns the hot slot ranges, which are empty unless the CQL store is open.
   public HotRanges hotRanges() {
-    return new HotRanges(
-        () -> {
-          CqlPinStore opened = cluster;
-          return opened == null ? List.of() : opened.statistics().hot();
-        });
+    return new HotRanges(() -> {
+      CqlPinStore opened = cluster;
+      return opened == null ? List.of() : opened.statistics().hot();
+    });
   }
 
   private Database openDatabase() {
@@ -196,7 +194,7 @@ public final class Backends implements Mover.Opener, AutoCloseable {
     boolean open = false;
     try {
       health = cql::health;
-      List<Checked> found = new ClusterChecks(cql, settings.development(), clock).run();
+      List<Checked> found = new ClusterChecks(cql, settings.acceptedRisks(), clock).run();
       found.forEach(Backends::say);
       ClusterChecks.require(found);
       PinRules rules = new PinRules(config.retry());

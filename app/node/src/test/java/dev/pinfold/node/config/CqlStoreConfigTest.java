@@ -40,6 +40,7 @@ class CqlStoreConfigTest {
             CqlConfig.of(List.of(new Contact("127.0.0.1", 9042)), "pinfold"),
             null,
             false,
+            false,
             LogLevel.WARN,
             Duration.ZERO),
         DEFAULTS.cql());
@@ -58,6 +59,7 @@ class CqlStoreConfigTest {
               local-dc: eu
               replication: eu=3,us=3
               development: true
+              accept-periodic-commit-log: true
               consistency: each_quorum
               serial-consistency: serial
               connect-timeout: 1s
@@ -112,6 +114,7 @@ class CqlStoreConfigTest {
                 new Credentials("pinfold", "secret"),
                 new TlsTrust(file, file, file, false)),
             new Replication(Map.of("eu", 3, "us", 3)),
+            true,
             true,
             LogLevel.DEBUG,
             Duration.ofDays(30)),

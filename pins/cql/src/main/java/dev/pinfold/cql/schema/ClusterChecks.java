@@ -34,19 +34,24 @@ public final class ClusterChecks {
   private static final String SETTINGS = "system_views.settings";
   private static final String PARTITIONER = "Murmur3Partitioner";
 
+  /// A way to lose acknowledged writes, which is a fault unless the operator accepts it.
+  public enum Risk {
+    FEW_REPLICAS,
+    PERIODIC_COMMIT_LOG
+  }
+
   private final DriverCql cql;
   private final CqlSession session;
   private final CqlConfig config;
-  private final boolean development;
+  private final Set<Risk> accepted;
   private final Clock clock;
   private final Rights rights;
 
-  /// @param development whether fewer than three replicas suffice
-  public ClusterChecks(DriverCql cql, boolean development, Clock clock) {
+  public ClusterChecks(DriverCql cql, Set<Risk> accepted, Clock clock) {
     this.cql = cql;
     this.session = cql.session();
     this.config = cql.config();
-    this.development = development;
+    this.accepted = accepted;
     this.clock = clock;
     this.rights = new Rights(session, config);
   }
@@ -166,7 +171,7 @@ public final class ClusterChecks {
           "raise the replication factor one step at a time to "
               + SchemaPlan.REPLICAS_SAFE
               + " with \"pinfold cql apply --replication\"";
-      return development
+      return accepted.contains(Risk.FEW_REPLICAS)
           ? Checked.warning(subject, found + ": for development only", advice)
           : Checked.fault(subject, found, advice);
     }
@@ -383,13 +388,20 @@ public final class ClusterChecks {
     }
     String sync = setting(node, SETTINGS, "commitlog_sync");
     if ("periodic".equals(sync)) {
+      String subject = "commit log of " + name;
+      String risk =
+          "commitlog_sync is periodic: acknowledged pins are lost if most replicas lose power at"
+              + " the same time";
+      String advice = "set it to batch or group in cassandra.yaml";
       found.add(
-          Checked.warning(
-              "commit log of " + name,
-              "commitlog_sync is periodic: acknowledged writes are lost if most replicas lose"
-                  + " power at the same time",
-              "set it to group or batch, unless the replicas have independent power supplies"));
+          accepted.contains(Risk.PERIODIC_COMMIT_LOG)
+              ? Checked.warning(subject, risk, advice)
+              : Checked.fault(
+                  subject,
+                  risk,
+                  advice + ", or accept the risk with cql.accept-periodic-commit-log"));
     }
+
     return true;
   }
 

@@ -116,8 +116,9 @@ public record SchemaStatus(
                   + "'";
         };
     for (Row row : CqlSessions.execute(session, SimpleStatement.newInstance(query).setNode(node))) {
-      if (keyspace.equals(row.getString("keyspace_name"))) {
-        String table = String.valueOf(row.getString("table_name"));
+      String table = String.valueOf(row.getString("table_name"));
+      // With tablets, ScyllaDB keeps an internal table TABLE$paxos beside each of ours.
+      if (keyspace.equals(row.getString("keyspace_name")) && !table.contains("$")) {
         sizes.add(
             switch (product) {
               case CASSANDRA -> new TableSize(table, null, row.getLong("mebibytes") << 20);

@@ -20,6 +20,7 @@ import java.security.SecureRandom;
 import java.time.Clock;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -60,7 +61,8 @@ public final class SelfTest {
       schema.apply(new Wanted(replicas, true, false));
       pass("schema", "created on " + schema.status().engine() + " with replication " + replicas);
       try (DriverCql cql = CqlSessions.open(config, Observer.NONE)) {
-        List<Checked> found = new ClusterChecks(cql, true, Clock.systemUTC()).run();
+        List<Checked> found =
+            new ClusterChecks(cql, Set.of(ClusterChecks.Risk.values()), Clock.systemUTC()).run();
         found.stream().filter(one -> one.verdict() != Verdict.FINE).forEach(results);
         return !ClusterChecks.hasFault(found) && scenarios(cql);
       }

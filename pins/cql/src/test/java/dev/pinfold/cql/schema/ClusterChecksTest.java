@@ -6,10 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.datastax.oss.driver.api.core.CqlSession;
 import com.datastax.oss.driver.api.core.cql.SimpleStatement;
+import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.cassandra.Ring;
 import dev.pinfold.cql.Configs;
 import dev.pinfold.cql.schema.Checked.Verdict;
+import dev.pinfold.cql.schema.ClusterChecks.Risk;
 import dev.pinfold.cql.session.Consistency;
 import dev.pinfold.cql.session.CqlConfig;
 import dev.pinfold.cql.session.CqlSessions;
@@ -20,6 +22,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.FutureTask;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.BeforeAll;
@@ -33,6 +36,9 @@ class ClusterChecksTest {
 
   private static final Ring RING = Ring.shared(3);
   private static final CqlConfig GOOD = Configs.of(RING, "checks_good");
+
+  /// The shared rings sync their commit logs periodically.
+  private static final Set<Risk> PERIODIC = Set.of(Risk.PERIODIC_COMMIT_LOG);
 
   @BeforeAll
   static void make() {
@@ -58,7 +64,7 @@ class ClusterChecksTest {
 
   private static List<Checked> run(CqlConfig config, boolean development, Clock clock) {
     try (DriverCql cql = CqlSessions.open(config, Observer.NONE)) {
-      return new ClusterChecks(cql, development, clock).run();
+      return new ClusterChecks(cql, development ? Set.of(Risk.values()) : PERIODIC, clock).run();
     }
   }
 
@@ -92,6 +98,19 @@ class ClusterChecksTest {
   }
 
   @Test
+  void require_periodicCommitLogIsNotAccepted_namesTheSettingAndTheKey() {
+    try (DriverCql cql = CqlSessions.open(GOOD, Observer.NONE)) {
+      List<Checked> found = new ClusterChecks(cql, Set.of(), Clock.systemUTC()).run();
+      Problem problem =
+          assertThrows(ProblemException.class, () -> ClusterChecks.require(found)).problem();
+
+      assertEquals(3, faults(found).size(), found.toString());
+      assertTrue(problem.toString().contains("commitlog_sync is periodic"), problem::toString);
+      assertTrue(problem.toString().contains("cql.accept-periodic-commit-log"), problem::toString);
+    }
+  }
+
+  @Test
   void run_whileAnotherKeyspaceChanges_findsNoFault() throws Exception {
     CqlConfig other = Configs.of(RING, "checks_other");
     String create =
@@ -112,7 +131,7 @@ class ClusterChecksTest {
             },
             true);
     try (DriverCql cql = CqlSessions.open(GOOD, Observer.NONE)) {
-      ClusterChecks checks = new ClusterChecks(cql, false, Clock.systemUTC());
+      ClusterChecks checks = new ClusterChecks(cql, PERIODIC, Clock.systemUTC());
       Thread.startVirtualThread(changes);
       do {
         assertEquals(List.of(), faults(checks.run()));

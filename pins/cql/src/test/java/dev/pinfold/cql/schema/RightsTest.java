@@ -20,6 +20,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -48,7 +49,7 @@ class RightsTest {
 
   private static List<Checked> worse(CqlConfig config) {
     try (DriverCql cql = CqlSessions.open(config, Observer.NONE)) {
-      return new ClusterChecks(cql, true, Clock.systemUTC())
+      return new ClusterChecks(cql, Set.of(ClusterChecks.Risk.values()), Clock.systemUTC())
           .run().stream()
               .filter(one -> one.verdict() != Verdict.FINE)
               .filter(one -> !one.subject().equals("replicas"))

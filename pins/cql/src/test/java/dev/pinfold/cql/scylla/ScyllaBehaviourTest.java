@@ -37,6 +37,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterAll;
@@ -179,7 +180,9 @@ class ScyllaBehaviourTest {
     CqlConfig config = AsScylla.config(SharedKeyspace.config().keyspace());
     assertEquals("ScyllaDB " + ScyllaProxy.VERSION, new Schema(config, _ -> {}).status().engine());
     try (DriverCql own = CqlSessions.open(config, Observer.NONE)) {
-      List<Checked> found = new ClusterChecks(own, true, Clock.systemUTC()).runWithUpkeep();
+      List<Checked> found =
+          new ClusterChecks(own, Set.of(ClusterChecks.Risk.values()), Clock.systemUTC())
+              .runWithUpkeep();
       assertFalse(ClusterChecks.hasFault(found), found.toString());
       assertTrue(
           found.stream().anyMatch(one -> one.found().contains("missing from lists")),
