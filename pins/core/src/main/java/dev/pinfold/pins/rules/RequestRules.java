@@ -190,6 +190,7 @@ final class RequestRules {
       throw PinRules.notPinned();
     }
     PinRules.checkVersion(release.expectedVersion(), request.version());
+    PinRules.checkPrecondition(pin, release.allocator());
     Instant expiredBy = release.expiredBy();
     Instant expires = request.spec().expireAt();
     if (expiredBy != null && (expires == null || expires.isAfter(expiredBy))) {

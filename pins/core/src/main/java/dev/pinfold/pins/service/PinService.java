@@ -10,6 +10,7 @@ import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinMode;
 import dev.pinfold.model.PinRequest;
 import dev.pinfold.model.PinSpec;
+import dev.pinfold.model.PinStatus;
 import dev.pinfold.model.PinType;
 import dev.pinfold.model.PlacementNotes;
 import dev.pinfold.model.Priority;
@@ -34,6 +35,7 @@ import dev.pinfold.pins.requests.Retentions;
 import dev.pinfold.pins.requests.SpecRules;
 import dev.pinfold.pins.rules.ActorRules;
 import dev.pinfold.pins.rules.OverQuota;
+import dev.pinfold.pins.rules.PinRules;
 import dev.pinfold.pins.rules.SizeRules;
 import dev.pinfold.pins.rules.Texts;
 import dev.pinfold.pins.work.EvidenceRequests;
@@ -644,9 +646,9 @@ public final class PinService {
 
   private Outcome writeReplacement(Owner owner, PinRequest existing, Submission creation) {
     Operation operation = creation.operation();
-    Withdrawal old =
-        new Withdrawal(existing.cid(), existing.id(), end(operation), existing.version());
-    Outcome whole = retentions.tryReplace(existing, creation, removal(owner, old));
+    Outcome whole =
+        retentions.tryReplace(
+            existing, creation, removalUnlessPinned(existing, existing.version(), operation));
     if (whole != null) {
       return whole;
     }
@@ -665,8 +667,10 @@ public final class PinService {
       return failure.orThrow();
     }
     Outcome released =
-        release(owner, List.of(new Withdrawal(existing.cid(), existing.id(), end(operation), null)))
-            .getFirst();
+        writer.apply(List.of(removalUnlessPinned(existing, null, operation))).getFirst();
+    if (released.equals(new Outcome.Refused(PinRules.PRECONDITION_FAILED))) {
+      return supersede(owner, existing.with(PinStatus.PINNED), done, operation);
+    }
     if (!(released instanceof Outcome.Refused(Problem problem))
         || !problem.code().equals(ErrorCodes.NOT_PINNED)) {
       released.orThrow();
@@ -676,6 +680,23 @@ public final class PinService {
       throw notPinned();
     }
     return done;
+  }
+
+  /// Returns the removal of a replaced request. The store rejects it if the request has become
+  /// `pinned` since it was read, because its root may then lack a retention.
+  private Submission removalUnlessPinned(
+      PinRequest replaced, @Nullable Long version, @Nullable Operation operation) {
+    Allocator allocator =
+        Allocators.requiring(
+            peers.allocator(),
+            pin ->
+                replaced.status() == PinStatus.PINNED
+                    || pin.statusOf(replaced.id()) != PinStatus.PINNED);
+    return new Submission(
+        new Command.Release(
+            replaced.cid(), replaced.owner(), replaced.id(), allocator, version, null),
+        end(operation),
+        true);
   }
 
   /// The part of a replacement that removes the old request: an operation of its own, so that a

@@ -22,7 +22,14 @@ record RequestStatuses(World world) {
       return;
     }
     for (RequestRef request : after.requests()) {
-      RequestRef old = before.requests().find(request.id());
+      RequestRef old =
+          before
+              .requests()
+              .find(
+                  command instanceof Command.HandOver over
+                          && over.id().of(over.to()).equals(request.id())
+                      ? over.id()
+                      : request.id());
       if (request.isDetached()
           && old != null
           && old.isActive()
