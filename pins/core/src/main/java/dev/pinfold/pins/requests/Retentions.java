@@ -10,6 +10,7 @@ import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinMode;
 import dev.pinfold.model.PinRequest;
+import dev.pinfold.model.PinSpec;
 import dev.pinfold.model.PinStatus;
 import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.model.RequestId;
@@ -133,7 +134,7 @@ public final class Retentions {
     }
     List<Command.Want> wants =
         roots(replaced, confirmed.get(), clock.instant()).stream()
-            .filter(root -> !root.pin().cid().equals(successor.cid()))
+            .filter(root -> !root.isKeptBy(successor.cid(), successor.spec()))
             .limit(Math.max(0, free))
             .map(root -> want(root.request(), link, successor.owner()))
             .toList();
@@ -164,7 +165,7 @@ public final class Retentions {
     Retention link = Retention.until(successor.cid(), successor.id());
     List<Command.Want> wants =
         roots(replaced, confirmed.get(), clock.instant()).stream()
-            .filter(root -> !root.pin().cid().equals(successor.cid()))
+            .filter(root -> !root.isKeptBy(successor.cid(), successor.spec()))
             .limit(ROOTS_MAX)
             .map(root -> want(root.request(), link, replaced.owner()))
             .toList();
@@ -286,6 +287,12 @@ public final class Retentions {
 
     boolean isRejected() {
       return pin.hasRejected(request.id());
+    }
+
+    /// A recursive successor does not keep a direct root, because it can fail on a byte quota.
+    boolean isKeptBy(Cid successor, PinSpec spec) {
+      return pin.cid().equals(successor)
+          && (request.spec().mode() == PinMode.RECURSIVE || spec.mode() == PinMode.DIRECT);
     }
 
     /// Returns whether a direct request shares or has just shared its pin with a recursive one. Its
