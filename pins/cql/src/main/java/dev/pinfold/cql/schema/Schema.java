@@ -131,8 +131,12 @@ public final class Schema {
   private void scope(Cql cql, SchemaPlan.Step step) {
     progress.accept(step.what());
     for (String statement : step.statements()) {
-      // Refused or unknown: the checks at the start of a node report the stored scope.
+      // If it is refused, the checks at the start of a node report the stored scope.
       Decision decision = cql.decide(SimpleStatement.newInstance(statement));
+      // Concurrent processes can time each other out, and the statement is idempotent.
+      for (int i = 1; i < SchemaClaims.TRIES_MAX && decision instanceof Decision.Unknown; i++) {
+        decision = cql.decide(SimpleStatement.newInstance(statement));
+      }
       progress.accept(
           switch (decision) {
             case Decision.Applied _ -> "recorded";

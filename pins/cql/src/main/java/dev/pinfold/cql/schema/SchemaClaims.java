@@ -34,7 +34,7 @@ final class SchemaClaims {
   static final Duration LEASE = Duration.ofMinutes(5);
 
   private static final Duration PAUSE = Duration.ofMillis(500);
-  private static final int TRIES_MAX = 10;
+  static final int TRIES_MAX = 10;
 
   private static final String READ =
       "SELECT holder, lease, done FROM " + TABLE + " WHERE id = 0 AND version = ?";
