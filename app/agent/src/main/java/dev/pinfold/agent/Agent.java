@@ -165,7 +165,6 @@ public final class Agent implements AutoCloseable {
     this.table =
         new WorkTable(options.limits(), daemon.timeouts().quick().multipliedBy(2), this::execute);
     this.outbox = new Outbox(options.limits().acknowledgements());
-    this.canaries = new Canaries(daemon, damage);
 
     this.heartbeats =
         new Heartbeats(
@@ -192,6 +191,7 @@ public final class Agent implements AutoCloseable {
         dataset == null ? null : new PoolMonitor(dataset, watch, times.probe(), heartbeats::hurry);
     this.scrubber =
         new Scrubber(options, daemon, coordinator, watch, damage, this::suspectLoss, clock);
+    this.canaries = new Canaries(daemon, damage, scrubber::recordBlock);
     CollectionCheck check =
         new CollectionCheck(options.peer(), coordinator, table, outbox, this::verifyAll);
     this.collector =

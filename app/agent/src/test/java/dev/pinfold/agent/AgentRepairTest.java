@@ -25,6 +25,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
@@ -288,10 +289,13 @@ final class AgentRepairTest extends AgentFixture {
   @Test
   void canaryWithACorruptRootIsLost() throws IOException {
     String cid = pinned(local(1)).getFirst();
-    Canaries canaries = new Canaries(daemon, new DamageLedger());
+    List<String> corrupt = new ArrayList<>();
+    Canaries canaries =
+        new Canaries(daemon, new DamageLedger(), damage -> corrupt.add(damage.block().toString()));
     canaries.add(cid, true);
     assertFalse(canaries.isOneLost());
     Files.write(kubo.blockFile(cid), WRONG);
     assertTrue(canaries.isOneLost());
+    assertEquals(List.of(cid), corrupt);
   }
 }

@@ -1,10 +1,12 @@
 package dev.pinfold.agent.verify;
 
 import dev.pinfold.content.blocks.BlockChecker;
+import dev.pinfold.content.blocks.BlockChecker.Damage;
 import dev.pinfold.content.kubo.KuboClient;
 import dev.pinfold.model.Cid;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.function.Consumer;
 
 /// A small sample of pins that the daemon must have. Checking one of them detects a repository that
 /// was wiped or replaced, or that lost only its blocks, even if the daemon restarted unnoticed.
@@ -16,11 +18,13 @@ public final class Canaries {
 
   private final KuboClient daemon;
   private final DamageLedger damage;
+  private final Consumer<Damage> onCorrupt;
 
   /// Whether each CID is pinned recursively, the least recently checked first.
   private final LinkedHashMap<String, Boolean> sample = new LinkedHashMap<>();
 
-  public Canaries(KuboClient daemon, DamageLedger damage) {
+  public Canaries(KuboClient daemon, DamageLedger damage, Consumer<Damage> onCorrupt) {
+    this.onCorrupt = onCorrupt;
     this.damage = damage;
     this.daemon = daemon;
   }
@@ -47,10 +51,7 @@ public final class Canaries {
       }
       sample.putLast(next.getKey(), next.getValue());
     }
-    // Known damage needs no further verification.
-    if (daemon.holds(next.getKey(), next.getValue())
-        && (damage.has(next.getKey())
-            || BlockChecker.check(daemon.blocks(), Cid.parse(next.getKey())) == null)) {
+    if (daemon.holds(next.getKey(), next.getValue()) && !hasNewDamage(next.getKey())) {
       return false;
     }
     synchronized (this) {
@@ -60,5 +61,15 @@ public final class Canaries {
       }
       return lost;
     }
+  }
+
+  /// Checks the root block, unless the replica is known to be damaged.
+  private boolean hasNewDamage(String cid) {
+    Damage found = damage.has(cid) ? null : BlockChecker.check(daemon.blocks(), Cid.parse(cid));
+    if (found != null && found.isCorrupt()) {
+      // Other replicas can contain the block, and this one may be unpinned before its verification.
+      onCorrupt.accept(found);
+    }
+    return found != null;
   }
 }
