@@ -408,13 +408,19 @@ public final class PlacementRules {
     if (allocator == null || pin.isReleased() || !needsReview(pin, allocator.confirmations())) {
       return pin;
     }
-    return apply(
-        pin,
-        allocate(pin, allocator, null, Retry.NONE, false, now),
-        Retry.NONE,
-        now,
-        version,
-        events);
+    Allocation allocation = allocate(pin, allocator, null, Retry.NONE, false, now);
+    return startsMove(pin, allocation)
+        ? pin
+        : apply(pin, allocation, Retry.NONE, now, version, events);
+  }
+
+  /// Returns whether an allocation adds a peer to a pin that has all its replicas. Only the
+  /// reconciler does that, because it backs off after a target has failed.
+  private static boolean startsMove(Pin pin, Allocation allocation) {
+    Set<String> assigned = peers(pin, each -> each.status().intent() == PinIntent.HELD);
+    return !assigned.containsAll(allocation.peers())
+        && assigned.size() == pin.replicationMax()
+        && assigned.equals(peers(pin, PlacementRules::isPinned));
   }
 
   private static boolean needsReview(Pin pin, @Nullable Confirmations confirmations) {

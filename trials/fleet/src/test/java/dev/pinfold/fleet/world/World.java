@@ -158,7 +158,7 @@ public final class World {
     }
     // An imported peer that has never joined is in no list of peers.
     servers.store.page(null, Contents.ROOTS.size()).stream()
-        .filter(Pin::isReleased)
+        .filter(pin -> pin.isReleased() || pin.replicationMin() < 0)
         .flatMap(pin -> pin.placements().keySet().stream())
         .filter(peer -> !hosts.containsKey(peer) && clients.importedPeers.remove(peer))
         .forEach(peer -> perform("remove-peer " + peer));
