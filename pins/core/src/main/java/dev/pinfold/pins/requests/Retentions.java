@@ -311,7 +311,7 @@ public final class Retentions {
   }
 
   /// Selects the roots to retain from a chain of replacements. A version supersedes an older one
-  /// once it has as many copies, which keeps chains short.
+  /// once it is `pinned` and has as many copies, which keeps chains short.
   private List<Root> roots(PinRequest replaced, Confirmations confirmations, Instant now) {
     // Read before the pins, so that a root released in between is not pinned again.
     List<PinRequest> older = retentionsFor(replaced.cid(), replaced.id());
@@ -326,7 +326,7 @@ public final class Retentions {
       Root root = root(retention);
       int safeCopies =
           Stream.ofNullable(newest.pin().requests().find(replaced.id()))
-              .filter(RequestRef::isActive)
+              .filter(ref -> newest.pin().statusOf(ref) == PinStatus.PINNED)
               .mapToInt(ref -> assessment.safeFor(ref, Retention.since(retention)))
               .sum();
       if (root != null && !root.isRejected() && safeCopies < Math.max(1, root.copies())) {

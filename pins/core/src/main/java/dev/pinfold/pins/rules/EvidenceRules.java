@@ -10,7 +10,6 @@ import dev.pinfold.pins.Findings;
 import dev.pinfold.pins.Outcome;
 import dev.pinfold.pins.assessment.Cause;
 import java.time.Instant;
-import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -45,11 +44,15 @@ final class EvidenceRules {
           isRepaired(before, peer, command)
               ? Evidence.NONE
               : next(peer, before.placements().get(peer), entry.getValue(), command, now);
-      if (keepsRoots && !next.damaged()) {
-        next =
-            Objects.requireNonNullElse(
-                root(peer, before.placements().get(peer), entry.getValue(), command, now), next);
+      Evidence root =
+          keepsRoots
+              ? root(peer, before.placements().get(peer), entry.getValue(), command, now)
+              : null;
+      if (root != null) {
+        // Damage below the root does not concern direct requests.
+        next = new Evidence(root.hashed(), root.synced(), next.damaged(), true);
       }
+
       if (!next.equals(entry.getValue().evidence())) {
         placements = placements == null ? new TreeMap<>(after.placements()) : placements;
         placements.put(peer, entry.getValue().with(next));
@@ -110,7 +113,7 @@ final class EvidenceRules {
             old.root() && before.status() == PlacementStatus.PINNING && old.hashed() != null;
         return repeated ? old : new Evidence(now, findings.synced() ? now : null, false, true);
       }
-      if (Cause.of(report.error()) == Cause.NO_ROOT) {
+      if (Cause.of(report.error()) == Cause.NO_ROOT || reportsDamage(command, peer)) {
         return null;
       }
     }
