@@ -123,14 +123,14 @@ public final class AbsentBytes {
     }
   }
 
-  /// Counts a block and queues its links. A corrupt block counts as absent.
+  /// Counts a block and queues its links. The repair of a corrupt block reuses its space.
   private void add(Cid cid, byte[] data) {
+    stored += data.length;
     Damage damage = BlockChecker.compare(cid, data);
     if (damage != null) {
       onCorrupt.accept(damage);
       return;
     }
-    stored += data.length;
     for (Sized link : links(cid, data)) {
       if (isNew(link.cid())) {
         unread.push(new Link(link.cid(), link.bytes(), isLeaf(link)));
