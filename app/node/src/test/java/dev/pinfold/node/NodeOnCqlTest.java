@@ -167,11 +167,15 @@ class NodeOnCqlTest {
   @Test
   void aKeyspaceForDevelopmentIsRefusedInEarnest() {
     TestNode.start(development("node_single")).close();
-    NodeConfig config = config("node_single", Map.of());
+    NodeConfig config = config("node_single", Map.of("cql.accept-periodic-commit-log", "true"));
     ProblemException refused =
         assertThrows(ProblemException.class, () -> TestNode.start(config).close());
     assertEquals("store_unsuitable", refused.problem().code());
     assertEquals(Set.of("replicas"), refused.problem().details().keySet());
+
+    NodeConfig strict = config("node_single", Map.of());
+    refused = assertThrows(ProblemException.class, () -> TestNode.start(strict).close());
+    assertTrue(refused.getMessage().contains("commitlog_sync is periodic"), refused.getMessage());
   }
 
   @Test

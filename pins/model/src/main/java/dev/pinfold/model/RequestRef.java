@@ -97,7 +97,12 @@ public record RequestRef(
         id, keyed, mode, replicationMin, replicationMax, otherLabel, otherTier, status, unchecked);
   }
 
+  /// A [rejected][#isRejected] request is always `failed`, and keeps its stored status.
   public RequestRef withStatus(@Nullable PinStatus other) {
+    return isRejected() ? this : withStoredStatus(other);
+  }
+
+  private RequestRef withStoredStatus(@Nullable PinStatus other) {
     return other == status
         ? this
         : new RequestRef(
@@ -120,7 +125,8 @@ public record RequestRef(
   /// Returns this summary with a decoded [#stateCode].
   public RequestRef withStateCode(int code) {
     int number = code & ~UNCHECKED;
-    return withStatus(number == 0 ? null : PinStatus.of(number - 1)).withUnchecked(number != code);
+    return withStoredStatus(number == 0 ? null : PinStatus.of(number - 1))
+        .withUnchecked(number != code);
   }
 
   /// Returns the summary of this request after it has failed on its owner's byte quota. It asks for
@@ -132,7 +138,7 @@ public record RequestRef(
   /// Returns the summary of this request after it has used up its attempts, and another owner's
   /// have started. It is like a [#rejected] one, but no quota is the cause.
   public RequestRef detached() {
-    return rejected().withStatus(PinStatus.FAILED);
+    return rejected().withStoredStatus(PinStatus.FAILED);
   }
 
   public boolean isDetached() {

@@ -31,7 +31,7 @@ final class CqlCheck {
           findings.add(Finding.failed("pins", misplaced.code(), misplaced.message()));
         }
       }
-      return findings;
+      return List.copyOf(findings);
     } catch (ProblemException e) {
       Problem problem = e.problem();
       return List.of(

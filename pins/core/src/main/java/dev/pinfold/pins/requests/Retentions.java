@@ -34,6 +34,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -289,6 +290,10 @@ public final class Retentions {
       return pin.hasRejected(request.id());
     }
 
+    boolean isPinned() {
+      return pin.statusOf(request.id()) == PinStatus.PINNED;
+    }
+
     /// A recursive successor does not keep a direct root, because it can fail on a byte quota.
     boolean isKeptBy(Cid successor, PinSpec spec) {
       return pin.cid().equals(successor)
@@ -311,7 +316,8 @@ public final class Retentions {
   }
 
   /// Selects the roots to retain from a chain of replacements. A version supersedes an older one
-  /// once it is `pinned` and has as many copies, which keeps chains short.
+  /// once it has as many copies, which keeps chains short. Only a `pinned` version supersedes the
+  /// oldest one.
   private List<Root> roots(PinRequest replaced, Confirmations confirmations, Instant now) {
     // Read before the pins, so that a root released in between is not pinned again.
     List<PinRequest> older = retentionsFor(replaced.cid(), replaced.id());
@@ -321,15 +327,20 @@ public final class Retentions {
     }
     Assessment assessment = Assessment.of(newest.pin(), confirmations, now);
 
+    Instant first =
+        older.stream().map(PinRequest::created).min(Comparator.naturalOrder()).orElse(now);
     List<Root> roots = new ArrayList<>();
     for (PinRequest retention : older) {
       Root root = root(retention);
       int safeCopies =
           Stream.ofNullable(newest.pin().requests().find(replaced.id()))
-              .filter(ref -> newest.pin().statusOf(ref) == PinStatus.PINNED)
+              .filter(RequestRef::isActive)
               .mapToInt(ref -> assessment.safeFor(ref, Retention.since(retention)))
               .sum();
-      if (root != null && !root.isRejected() && safeCopies < Math.max(1, root.copies())) {
+      boolean needed = !newest.isPinned() && retention.created().equals(first);
+      if (root != null
+          && !root.isRejected()
+          && (needed || safeCopies < Math.max(1, root.copies()))) {
         roots.add(root);
       }
     }

@@ -98,7 +98,7 @@ final class StatusRules {
 
   private @Nullable PinStatus ofExisting(RequestRef request) {
     if (!request.isActive() || request.id().isRetention()) {
-      return request.isDetached() ? PinStatus.FAILED : null;
+      return null;
     }
     PinStatus previous = previous(request);
     PinStatus derived = derive(request, previous == PinStatus.PINNED);
