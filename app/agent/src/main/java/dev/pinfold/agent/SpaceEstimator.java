@@ -102,7 +102,7 @@ final class SpaceEstimator {
           }
           lastCorrupt = null;
           long absent = estimateOrUnknown(request);
-          if (lastCorrupt != null && absent > disk.freeBytes() && postpone(request, lastCorrupt)) {
+          if (lastCorrupt != null && !fitsNow(absent) && postpone(request, lastCorrupt)) {
             continue;
           }
           postponed.remove(request.cid());
@@ -121,6 +121,12 @@ final class SpaceEstimator {
         onResults.run();
       }
     }
+  }
+
+  /// Measures the disk again, because the nodes that an estimate fetched have used space.
+  private boolean fitsNow(long absent) {
+    disk.remeasure();
+    return absent <= disk.freeBytes();
   }
 
   /// Returns false if the request has waited long enough. The server repeats a request without a
