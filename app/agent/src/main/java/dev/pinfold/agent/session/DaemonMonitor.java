@@ -2,12 +2,14 @@ package dev.pinfold.agent.session;
 
 import dev.pinfold.agent.protocol.Heartbeat;
 import dev.pinfold.base.Backoff;
+import dev.pinfold.base.Interval;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.content.kubo.DaemonProblem;
 import dev.pinfold.content.kubo.KuboClient;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
@@ -28,6 +30,9 @@ public final class DaemonMonitor {
   private static final Heartbeat.Daemon UNKNOWN =
       new Heartbeat.Daemon(false, "not probed yet", "", List.of(), "", -1, -1);
 
+  /// A longer gap between probes, as in a suspended agent, can hide a reboot of the daemon's host.
+  private static final Duration REBOOT_MIN = Duration.ofSeconds(10);
+
   private final KuboClient daemon;
   private final AgentOptions.Times times;
   private final Backoff backoff;
@@ -43,9 +48,10 @@ public final class DaemonMonitor {
 
   private volatile @Nullable String storageFault;
 
-  /// @param onChange runs when the daemon's state, error or peer id changes, and when its
-  ///     sizes become known or it becomes full or ceases to be
-  /// @param onRestart runs when the daemon returns from an outage or has a new peer id
+  /// @param onChange runs when the daemon's state, error or peer id changes, and when its sizes
+  ///   become known or it becomes full or ceases to be
+  /// @param onRestart runs when the daemon returns from an outage, has a new peer id, or may have
+  ///   restarted unobserved
   public DaemonMonitor(
       KuboClient daemon,
       AgentOptions.Times times,
@@ -67,19 +73,27 @@ public final class DaemonMonitor {
 
   /// Probes the daemon until the thread is interrupted.
   public void run() throws InterruptedException {
+    Duration gapMax = Collections.max(List.of(REBOOT_MIN, times.probe().plusSeconds(2)));
+    Interval unobserved = new Interval(InstantSource.system(), gapMax);
     while (true) {
       try {
         KuboClient.Id id = daemon.id();
-        set(
-            last ->
-                new Heartbeat.Daemon(
-                    true,
-                    null,
-                    id.peerId(),
-                    id.addresses(),
-                    id.agentVersion(),
-                    last.freeBytes(),
-                    last.repoBytes()));
+        if (unobserved.isDue() && state.up()) {
+          LOG.log(
+              Level.WARNING,
+              "the daemon may have restarted between two probes; verifying all pins");
+          onRestart.run();
+        }
+        unobserved.restart();
+        set(last ->
+            new Heartbeat.Daemon(
+                true,
+                null,
+                id.peerId(),
+                id.addresses(),
+                id.agentVersion(),
+                last.freeBytes(),
+                last.repoBytes()));
         backoff.reset();
         look.await(times.probe());
       } catch (ProblemException e) {
@@ -94,16 +108,15 @@ public final class DaemonMonitor {
 
   /// Records a measurement of the repository.
   public void setSizes(long freeBytes, long repoBytes) {
-    set(
-        last ->
-            new Heartbeat.Daemon(
-                last.up(),
-                last.error(),
-                last.ipfsPeerId(),
-                last.addresses(),
-                last.version(),
-                freeBytes,
-                repoBytes));
+    set(last ->
+        new Heartbeat.Daemon(
+            last.up(),
+            last.error(),
+            last.ipfsPeerId(),
+            last.addresses(),
+            last.version(),
+            freeBytes,
+            repoBytes));
   }
 
   /// Waits until the daemon is up.
