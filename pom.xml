@@ -144,7 +144,7 @@
     <!-- A tag names the part of the tests that a class or method belongs to; those without one run in every build:
          docs/design/testing.md. -->
     <tests.groups />
-    <tests.excludedGroups>backups,console,contracts,daemons,documents,drivers,feeds,histories,imports,kills,long,members,models,nodes,packages,shards</tests.excludedGroups>
+    <tests.excludedGroups>backups,console,contracts,daemons,documents,drivers,feeds,histories,imports,kills,long,members,models,nodes,packages,scylladb-only,shards</tests.excludedGroups>
     <surefire.excludeJUnit5Engines>zfs-guest</surefire.excludeJUnit5Engines>
   </properties>
 

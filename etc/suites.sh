@@ -12,7 +12,8 @@
 : "${root:?}"
 
 # The suites of ./dev check --all. The soak run is separate.
-readonly ALL_SUITES=(quick lengths contracts nodes members shards kills imports daemons backups feeds drivers documents console models histories packages zfs)
+readonly ALL_SUITES=(quick lengths contracts nodes members shards kills imports daemons backups feeds drivers documents console models histories packages zfs
+  scylladb)
 
 # The file SUITE-HASH contains the status, the number of tests, the wall and CPU seconds, and the date of a part's latest run.
 readonly RESULTS=${XDG_CACHE_HOME:-$HOME/.cache}/pinfold/test-results

@@ -66,7 +66,7 @@ jobs:
           name: reports-${{ matrix.suite }}
           path: target/test-reports
 
-  # This job has never been run, because no ScyllaDB server was available when it was written.
+  # The commands have passed on a build of this version, but never with its container image.
   scylladb:
     runs-on: ubuntu-24.04
     timeout-minutes: 60
@@ -82,7 +82,7 @@ jobs:
         run: sudo env JAVA_HOME="$JAVA_HOME" ./dev tools
       - name: Start ScyllaDB
         run: |
-          docker run --detach --name scylla --publish 127.0.0.1:9042:9042 scylladb/scylla:2025.4 \
+          docker run --detach --name scylla --publish 127.0.0.1:9042:9042 scylladb/scylla:2026.1.4 \
             --smp 2 --memory 4G --overprovisioned 1 --broadcast-rpc-address 127.0.0.1
           timeout 300 sh -c 'until docker logs scylla 2>&1 | grep -q "Starting listening for CQL clients"; do sleep 2; done'
       - name: Run the self-test

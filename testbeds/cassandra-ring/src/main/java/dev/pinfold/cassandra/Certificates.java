@@ -3,7 +3,10 @@ package dev.pinfold.cassandra;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 
 /// A ring's self-signed certificate, valid for the addresses of all its nodes. It also serves as
@@ -17,8 +20,8 @@ public record Certificates(Path keyStore, Path trustStore, Path certificate, Str
 
   private static final String ALIAS = "ring";
 
-  /// Makes the certificate, with the `keytool` of the Java that nodes run on.
-  static Certificates make(ServerJava java, Path directory, List<String> addresses)
+  /// Creates the certificate.
+  static Certificates make(Path directory, List<String> addresses)
       throws IOException, InterruptedException {
     Files.createDirectories(directory);
     Certificates made =
@@ -29,12 +32,12 @@ public record Certificates(Path keyStore, Path trustStore, Path certificate, Str
             "pinfold-ring");
     made.delete();
     made.keytool(
-        java,
         made.keyStore,
         List.of(
             "-genkeypair",
             "-keyalg",
-            "EC",
+            // GnuTLS in ScyllaDB cannot read the form in which Java stores an EC key.
+            "RSA",
             "-validity",
             "365",
             "-dname",
@@ -43,12 +46,23 @@ public record Certificates(Path keyStore, Path trustStore, Path certificate, Str
             "san="
                 + String.join(",", addresses.stream().map(address -> "ip:" + address).toList())));
     made.keytool(
-        java, made.keyStore, List.of("-exportcert", "-rfc", "-file", made.certificate.toString()));
+        made.keyStore, List.of("-exportcert", "-rfc", "-file", made.certificate.toString()));
     made.keytool(
-        java,
-        made.trustStore,
-        List.of("-importcert", "-noprompt", "-file", made.certificate.toString()));
+        made.trustStore, List.of("-importcert", "-noprompt", "-file", made.certificate.toString()));
     return made;
+  }
+
+  /// Returns the private key in PEM format.
+  String keyPem() throws IOException {
+    try {
+      char[] secret = password.toCharArray();
+      byte[] key =
+          KeyStore.getInstance(keyStore.toFile(), secret).getKey(ALIAS, secret).getEncoded();
+      return "-----BEGIN PRIVATE KEY-----\n%s\n-----END PRIVATE KEY-----\n"
+          .formatted(Base64.getMimeEncoder().encodeToString(key));
+    } catch (GeneralSecurityException e) {
+      throw new IOException("cannot read the key in " + keyStore, e);
+    }
   }
 
   private void delete() throws IOException {
@@ -57,9 +71,11 @@ public record Certificates(Path keyStore, Path trustStore, Path certificate, Str
     }
   }
 
-  private void keytool(ServerJava java, Path store, List<String> arguments)
+  private void keytool(Path store, List<String> arguments)
       throws IOException, InterruptedException {
-    List<String> command = new ArrayList<>(List.of(java.home().resolve("bin/keytool").toString()));
+    List<String> command =
+        new ArrayList<>(
+            List.of(Path.of(System.getProperty("java.home"), "bin", "keytool").toString()));
     command.addAll(arguments);
     command.addAll(
         List.of(

@@ -4,7 +4,10 @@ package dev.pinfold.cassandra;
 public enum CommitLogSync {
   /// Once its commit log is on disk: what was answered survives the loss of power.
   BATCH,
-  /// At once; the commit log is synced every ten seconds. Faster, and still survives a killed
-  /// process.
-  PERIODIC
+  /// At once; the commit log is synced every ten seconds. Faster. Cassandra's writes survive a
+  /// killed process, and ScyllaDB's plain writes do not.
+  PERIODIC,
+
+  /// Like [#PERIODIC], but a killed Cassandra process also loses what a power failure would.
+  BUFFERED
 }

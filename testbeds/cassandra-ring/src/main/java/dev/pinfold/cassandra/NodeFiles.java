@@ -10,7 +10,17 @@ import org.jspecify.annotations.Nullable;
 record NodeFiles(Path directory) {
 
   private static final List<String> DATA =
-      List.of("data", "commitlog", "saved_caches", "hints", "cdc_raw", "tmp");
+      List.of("data", "commitlog", "saved_caches", "hints", "view_hints", "cdc_raw", "tmp");
+
+  /// The prefixes of the settings that [RingOptions#requestTimeout] sets.
+  static final List<String> TIMEOUTS =
+      List.of(
+          "read_request",
+          "range_request",
+          "write_request",
+          "counter_write_request",
+          "cas_contention",
+          "request");
 
   /// What one node is told that others are not.
   ///
@@ -26,18 +36,23 @@ record NodeFiles(Path directory) {
       String tokens,
       @Nullable Certificates certificates) {}
 
-  /// Writes the configuration, over that of a former ring.
-  void configure(Identity identity, RingOptions.Place place, RingOptions options)
-      throws IOException {
+  /// Creates the directories, and the file that names the node's data center and rack.
+  void create(RingOptions.Place place) throws IOException {
     for (String name : DATA) {
       Files.createDirectories(directory.resolve(name));
     }
     Files.createDirectories(logs());
     Files.createDirectories(directory.resolve("conf/triggers"));
-    Files.writeString(directory.resolve("conf/cassandra.yaml"), yaml(identity, options));
     Files.writeString(
         directory.resolve("conf/cassandra-rackdc.properties"),
         "dc=" + place.dataCentre() + "\nrack=" + place.rack() + "\n");
+  }
+
+  /// Writes the configuration of a Cassandra node, over that of a former ring.
+  void configure(Identity identity, RingOptions.Place place, RingOptions options)
+      throws IOException {
+    create(place);
+    Files.writeString(directory.resolve("conf/cassandra.yaml"), yaml(identity, options));
     Files.writeString(
         directory.resolve("conf/logback.xml"),
         """
@@ -77,10 +92,14 @@ record NodeFiles(Path directory) {
     line(yaml, "cdc_raw_directory", quoted(path("cdc_raw")));
     switch (options.commitLogSync()) {
       case BATCH -> line(yaml, "commitlog_sync", "batch");
-      case PERIODIC -> {
+      case PERIODIC, BUFFERED -> {
         line(yaml, "commitlog_sync", "periodic");
         line(yaml, "commitlog_sync_period", "10000ms");
       }
+    }
+    if (options.commitLogSync() == CommitLogSync.BUFFERED) {
+      // A compressed log is buffered in the process instead of a mapped file.
+      line(yaml, "commitlog_compression", "{class_name: LZ4Compressor}");
     }
     if (options.authentication()) {
       line(yaml, "authenticator", "PasswordAuthenticator");
@@ -92,14 +111,7 @@ record NodeFiles(Path directory) {
     }
     // TRUNCATE waits for a flush, so it keeps its default timeout of one minute.
     String timeout = options.requestTimeout().toMillis() + "ms";
-    for (String kind :
-        List.of(
-            "read_request",
-            "range_request",
-            "write_request",
-            "counter_write_request",
-            "cas_contention",
-            "request")) {
+    for (String kind : TIMEOUTS) {
       line(yaml, kind + "_timeout", timeout);
     }
     // As operators are advised to: half of the round trips of a conditional write.
@@ -122,16 +134,16 @@ record NodeFiles(Path directory) {
 
   private static String encryption(Certificates certificates, ClientEncryption wanted) {
     return """
-        client_encryption_options:
-          enabled: true
-          optional: false
-          keystore: %s
-          keystore_password: %s
-          require_client_auth: %s
-          truststore: %s
-          truststore_password: %s
-          store_type: PKCS12
-        """
+    client_encryption_options:
+      enabled: true
+      optional: false
+      keystore: %s
+      keystore_password: %s
+      require_client_auth: %s
+      truststore: %s
+      truststore_password: %s
+      store_type: PKCS12
+    """
         .formatted(
             quoted(certificates.keyStore().toString()),
             certificates.password(),

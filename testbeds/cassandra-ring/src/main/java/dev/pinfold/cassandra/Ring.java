@@ -13,11 +13,12 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// A ring of real Cassandra nodes, each a process with its own loopback address.
+/// A ring of real nodes of the selected [Database], each a process with its own loopback address.
 ///
 /// ```java
 /// try (Ring ring = Ring.start(3, directory, RingOptions.defaults());
@@ -35,7 +36,10 @@ import org.jspecify.annotations.Nullable;
 public final class Ring implements AutoCloseable {
 
   private static final long PAUSE_MILLIS = 100;
-  private static final String SUPERUSER_MADE = "Created default superuser role";
+  private static final String SUPERUSER_MADE =
+      Database.SCYLLADB.isSelected()
+          ? "Created default superuser authentication record"
+          : "Created default superuser role";
 
   private final @Nullable LoopbackBlock block;
   private final List<RingNode> nodes;
@@ -51,7 +55,7 @@ public final class Ring implements AutoCloseable {
       RingOptions options,
       @Nullable Certificates certificates) {
     this.block = block;
-    this.nodes = List.copyOf(nodes);
+    this.nodes = new CopyOnWriteArrayList<>(nodes);
     this.contactPoints = nodes.stream().map(RingNode::address).toList();
     this.dataCentre = nodes.getFirst().place().dataCentre();
     this.options = options;
@@ -75,7 +79,7 @@ public final class Ring implements AutoCloseable {
   /// @param nodes how many, from 1 to 16
   /// @param directory for their files; what a former ring left in it is deleted
   /// @throws ProblemException `cassandra_ended` or `cassandra_too_slow`, with the last lines of the
-  ///     log, if a node does not start; `no_java_for_cassandra` if there is no Java for it
+  ///   log, if a node does not start; `no_java_for_cassandra` if there is no Java for it
   public static Ring start(int nodes, Path directory, RingOptions options)
       throws IOException, InterruptedException {
     Ring ring = start(nodes, directory, options, ProcessHandle.current(), List.of());
@@ -98,11 +102,10 @@ public final class Ring implements AutoCloseable {
           "The options place " + options.places().size() + " nodes, but the ring has " + nodes);
     }
     Path absolute = directory.toAbsolutePath();
-    NodeCommand command = new NodeCommand(ServerJava.find(), ServerClassPath.load());
-    Ring ring = configured(nodes, absolute, options, command, owner, more);
+    Ring ring = configured(nodes, absolute, options, owner, more);
     boolean started = false;
     try {
-      ring.startAll(command, absolute);
+      ring.startAll(absolute);
       started = true;
       return ring;
     } finally {
@@ -138,20 +141,13 @@ public final class Ring implements AutoCloseable {
   static Ring join(Path directory, RingOptions options, LoopbackBlock block, ProcessHandle process)
       throws IOException {
     Path absolute = directory.toAbsolutePath();
-    NodeCommand command = new NodeCommand(ServerJava.find(), ServerClassPath.load());
-    RingNode node =
-        node(0, 1, block, absolute, options, command, ProcessHandle.current(), List.of());
+    RingNode node = node(0, 1, block, absolute, options, ProcessHandle.current(), List.of());
     node.adopt(process);
     return new Ring(block, List.of(node), options, null);
   }
 
   private static Ring configured(
-      int count,
-      Path directory,
-      RingOptions options,
-      NodeCommand command,
-      ProcessHandle owner,
-      List<String> more)
+      int count, Path directory, RingOptions options, ProcessHandle owner, List<String> more)
       throws IOException, InterruptedException {
     LoopbackBlock block = LoopbackBlock.claim(count);
     boolean done = false;
@@ -168,10 +164,11 @@ public final class Ring implements AutoCloseable {
       Certificates certificates =
           options.clientEncryption() == ClientEncryption.NONE
               ? null
-              : Certificates.make(command.java(), directory.resolve("certificates"), addresses);
+              : Certificates.make(directory.resolve("certificates"), addresses);
       List<RingNode> nodes = new ArrayList<>();
       for (int i = 0; i < count; i++) {
-        new NodeFiles(directory.resolve(name(i)))
+        RingNode node = node(i, count, block, directory, options, owner, more);
+        node.program()
             .configure(
                 new NodeFiles.Identity(
                     addresses.get(i),
@@ -180,9 +177,8 @@ public final class Ring implements AutoCloseable {
                     addresses,
                     TokenPlan.of(i, dataCentres, options.tokens()),
                     certificates),
-                options.place(i),
-                options);
-        nodes.add(node(i, count, block, directory, options, command, owner, more));
+                options.place(i));
+        nodes.add(node);
       }
       done = true;
       return new Ring(block, nodes, options, certificates);
@@ -199,21 +195,31 @@ public final class Ring implements AutoCloseable {
       LoopbackBlock block,
       Path directory,
       RingOptions options,
-      NodeCommand command,
       ProcessHandle owner,
       List<String> more)
       throws IOException {
-    List<String> properties = new ArrayList<>(properties(count, options));
-    properties.addAll(more);
+    NodeFiles files = new NodeFiles(directory.resolve(name(index)));
+    int adminPort = block.jmxPort(index);
+    NodeProgram program =
+        switch (Database.selected()) {
+          case CASSANDRA ->
+              new CassandraProgram(
+                  new NodeCommand(ServerJava.find(), ServerClassPath.load()),
+                  files,
+                  options,
+                  adminPort,
+                  count,
+                  more);
+          case SCYLLADB ->
+              new ScyllaProgram(files, options, block.address(index).getHostAddress(), adminPort);
+        };
     return new RingNode(
         name(index),
         new InetSocketAddress(block.address(index), block.nativePort()),
-        block.jmxPort(index),
         options.place(index),
-        new NodeFiles(directory.resolve(name(index))),
-        command,
+        files,
+        program,
         options,
-        properties,
         owner);
   }
 
@@ -221,43 +227,26 @@ public final class Ring implements AutoCloseable {
     return "node" + (node + 1);
   }
 
-  /// No waiting for what cannot happen in a ring of which all is known beforehand.
-  private static List<String> properties(int nodes, RingOptions options) {
-    List<String> properties =
-        new ArrayList<>(
-            List.of(
-                "-Dcassandra-foreground=yes",
-                "-Dcassandra.ring_delay_ms=0",
-                "-Dcassandra.skip_wait_for_gossip_to_settle=0",
-                // Nodes that start at the same time must not forget each other before they are up,
-                // however slow the machine: half of this is how long they remember.
-                "-Dcassandra.gossip_quarantine_delay_ms=600000",
-                "-Dcassandra.auto_bootstrap=false",
-                "-Dcassandra.consistent.rangemovement=false"));
-    if (options.authentication()) {
-      properties.add("-Dcassandra.superuser_setup_delay_ms=100");
-      // So that clients can log in while a node is down.
-      properties.add("-Dcassandra.system_auth.default_rf=" + Math.min(3, nodes));
-    }
-    return properties;
-  }
-
-  /// All nodes are seeds and have their tokens, so that they start at the same time.
-  private void startAll(NodeCommand command, Path directory)
-      throws IOException, InterruptedException {
+  /// Cassandra nodes are all seeds and have their tokens, so they start together. ScyllaDB nodes
+  /// join through the first one.
+  private void startAll(Path directory) throws IOException, InterruptedException {
     Deadline deadline = Deadline.in(options.startTimeout());
-    ClassArchive archive = ClassArchive.of(command);
-    int launched = 0;
-    if (!archive.exists()) {
-      Path list = directory.resolve("classes.list");
-      nodes.getFirst().launch(ClassArchive.recorded(list));
-      nodes.getFirst().awaitListening(deadline);
-      archive.make(list, directory.resolve("archive.log"));
-      launched = 1;
+    RingNode first = nodes.getFirst();
+    if (first.program() instanceof CassandraProgram cassandra) {
+      ClassArchive archive = ClassArchive.of(cassandra.java());
+      if (!archive.exists()) {
+        Path list = directory.resolve("classes.list");
+        first.launch(cassandra.command(ClassArchive.recorded(list)));
+        first.awaitListening(deadline);
+        archive.make(list, directory.resolve("archive.log"));
+      }
     }
-    for (RingNode node : nodes.subList(launched, nodes.size())) {
-      node.launch(archive.used());
+    for (RingNode node : nodes) {
+      if (!node.isRunning()) {
+        node.launch();
+      }
     }
+
     for (RingNode node : nodes) {
       node.awaitListening(deadline);
     }
@@ -314,7 +303,26 @@ public final class Ring implements AutoCloseable {
 
   /// All nodes.
   public List<RingNode> nodes() {
-    return nodes;
+    return List.copyOf(nodes);
+  }
+
+  /// Adds a ScyllaDB node, and waits until it has joined. The contact points stay the same.
+  public RingNode add(RingOptions.Place place) throws IOException, InterruptedException {
+    int index = nodes.size();
+    String host = block().address(index).getHostAddress();
+    NodeFiles files = new NodeFiles(node(0).directory().resolveSibling(name(index)));
+    NodeProgram program = new ScyllaProgram(files, options, host, block().jmxPort(index));
+    int port = block().nativePort();
+    List<String> seeds = nodes.stream().filter(RingNode::answers).map(RingNode::host).toList();
+    program.configure(
+        new NodeFiles.Identity(host, port, block().storagePort(), seeds, "", certificates), place);
+    InetSocketAddress address = new InetSocketAddress(host, port);
+    RingNode node =
+        new RingNode(name(index), address, place, files, program, options, ProcessHandle.current());
+    nodes.add(node);
+    node.start();
+    awaitUp();
+    return node;
   }
 
   /// What clients need for connections that are encrypted; empty where they are not.
@@ -372,7 +380,7 @@ public final class Ring implements AutoCloseable {
       if (node.isPaused()) {
         node.resume();
       } else if (!node.isRunning()) {
-        node.relaunch();
+        node.launch();
       }
     }
     for (RingNode node : nodes) {

@@ -9,6 +9,7 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,12 +43,12 @@ public final class RingNode {
 
   private final String name;
   private final InetSocketAddress address;
-  private final int jmxPort;
+
   private final RingOptions.Place place;
   private final NodeFiles files;
-  private final NodeCommand command;
+  private final NodeProgram program;
   private final RingOptions options;
-  private final List<String> properties;
+
   private final ProcessHandle owner;
 
   @GuardedBy("this")
@@ -63,21 +64,19 @@ public final class RingNode {
   RingNode(
       String name,
       InetSocketAddress address,
-      int jmxPort,
       RingOptions.Place place,
       NodeFiles files,
-      NodeCommand command,
+      NodeProgram program,
       RingOptions options,
-      List<String> properties,
       ProcessHandle owner) {
     this.name = name;
     this.address = address;
-    this.jmxPort = jmxPort;
+
     this.place = place;
     this.files = files;
-    this.command = command;
+    this.program = program;
     this.options = options;
-    this.properties = List.copyOf(properties);
+
     this.owner = owner;
   }
 
@@ -91,21 +90,24 @@ public final class RingNode {
     return Optional.ofNullable(process).filter(ProcessHandle::isAlive);
   }
 
-  /// Starts the process, and does not wait for it.
-  ///
-  /// @param archived options that say which archive of classes its JVM uses or makes
-  synchronized void launch(List<String> archived) throws IOException {
+  NodeProgram program() {
+    return program;
+  }
+
+  /// Starts the node without waiting for it.
+  void launch() throws IOException {
+    launch(program.command());
+  }
+
+  synchronized void launch(List<String> command) throws IOException {
     if (isRunning()) {
       throw new IllegalStateException(name + " runs already");
     }
     List<String> shell =
         new ArrayList<>(
             List.of("/bin/sh", "-c", ENDS_WITH_OWNER, "sh", Long.toString(owner.pid())));
-    List<String> own = new ArrayList<>(files.options());
-    own.add("-Dcassandra.jmx.local.port=" + jmxPort);
-    own.addAll(properties);
     shell.addAll(clockPrefix);
-    shell.addAll(command.node(options, archived, own));
+    shell.addAll(command);
     process = spawn(shell);
     paused = false;
   }
@@ -131,10 +133,10 @@ public final class RingNode {
   void awaitListening(Deadline deadline) throws IOException, InterruptedException {
     while (!listens()) {
       if (!isRunning()) {
-        throw problem("cassandra_ended", "A Cassandra node ended while it started.");
+        throw problem("cassandra_ended", "A node exited during its startup.");
       }
       if (deadline.hasPassed()) {
-        throw problem("cassandra_too_slow", "A Cassandra node did not start in time.");
+        throw problem("cassandra_too_slow", "A node did not start in time.");
       }
       Thread.sleep(PAUSE_MILLIS);
     }
@@ -172,7 +174,7 @@ public final class RingNode {
   ///
   /// @throws IllegalStateException if it runs
   public void start() throws IOException, InterruptedException {
-    relaunch();
+    launch();
     awaitListening(Deadline.in(options.startTimeout()));
   }
 
@@ -184,23 +186,31 @@ public final class RingNode {
             "faketime",
             List.of("faketime", "-m", "-f", "+0", "printenv", "LD_PRELOAD"),
             files.logs().resolve("faketime.log"));
+    String timers = program instanceof ScyllaProgram scylla ? scylla.timerLibrary() + ":" : "";
     clockPrefix =
         List.of(
             "env",
-            "LD_PRELOAD=" + library.strip(),
+            "LD_PRELOAD=" + timers + library.strip(),
             "FAKETIME=+" + offset.toSeconds(),
             "FAKETIME_DONT_FAKE_MONOTONIC=1",
             "FAKETIME_FORCE_MONOTONIC_FIX=0");
   }
 
+  /// Sets the tombstones at which, from the node's next start, Cassandra aborts a read and ScyllaDB
+  /// ends a page.
+  public void limitTombstones(int limit) throws IOException {
+    boolean scylla = program instanceof ScyllaProgram;
+    Files.writeString(
+        directory().resolve(scylla ? "conf/scylla.yaml" : "conf/cassandra.yaml"),
+        scylla
+            ? "query_tombstone_page_limit: %d%n".formatted(limit)
+            : "tombstone_warn_threshold: %d%ntombstone_failure_threshold: %1$d%n".formatted(limit),
+        StandardOpenOption.APPEND);
+  }
+
   /// Returns the command prefix that gives a process the same wall clock as the node.
   public synchronized List<String> clockPrefix() {
     return clockPrefix;
-  }
-
-  /// Starts the node again without waiting for it.
-  void relaunch() throws IOException {
-    launch(ClassArchive.of(command).used());
   }
 
   /// Ends it as `kill -9` does: it tells nobody, and what it had not handed to the system is lost.
@@ -275,7 +285,7 @@ public final class RingNode {
 
   /// What it says about itself and the others.
   NodeStatus status() throws IOException {
-    return NodeStatus.of(jmxPort);
+    return program.status();
   }
 
   String host() {
@@ -290,12 +300,15 @@ public final class RingNode {
     Path output = Files.createTempFile(files.logs(), "nodetool", ".log");
     try {
       return Programs.run(
-          "nodetool " + String.join(" ", arguments),
-          command.nodetool(jmxPort, List.of(arguments)),
-          output);
+          "nodetool " + String.join(" ", arguments), program.nodetool(List.of(arguments)), output);
     } finally {
       Files.delete(output);
     }
+  }
+
+  /// Returns the metrics of a ScyllaDB node, in the text format of Prometheus.
+  public String metrics() throws IOException {
+    return ((ScyllaProgram) program).metrics();
   }
 
   /// Returns the processor time that its current process has used.
@@ -315,7 +328,7 @@ public final class RingNode {
 
   /// What its log says so far, over all its starts.
   public String log() throws IOException {
-    return Files.exists(files.systemLog()) ? Files.readString(files.systemLog()) : "";
+    return Files.exists(program.log()) ? Files.readString(program.log()) : "";
   }
 
   /// Its configuration, data and logs.

@@ -42,9 +42,13 @@ final class SharedRings {
 
   static Ring get(int nodes) {
     synchronized (LOCK) {
-      return RINGS.computeIfAbsent(
-          nodes, _ -> start(nodes, nodes == 1 ? BuildNode.find().orElse(null) : null));
+      return RINGS.computeIfAbsent(nodes, _ -> start(nodes, nodes == 1 ? ofBuild() : null));
     }
+  }
+
+  /// ScyllaDB starts in seconds, so each JVM has its own node.
+  private static @Nullable BuildNode ofBuild() {
+    return Database.CASSANDRA.isSelected() ? BuildNode.find().orElse(null) : null;
   }
 
   static Ring scratch() {

@@ -10,7 +10,8 @@ import org.junit.platform.engine.TestTag;
 /// A set of tests, selected by the JUnit tag of the same name.
 ///
 /// Each test belongs to the first of these whose tag it has, and otherwise to [#QUICK]. [#LENGTHS]
-/// and [#SOAK] also repeat tests of other suites with larger sizes.
+/// and [#SOAK] also repeat tests of other suites with larger sizes, and [#SCYLLADB] on that
+/// database. A test that needs ScyllaDB also has the tag `scylladb-only`.
 enum Suite {
   ZFS,
   PACKAGES,
@@ -30,6 +31,7 @@ enum Suite {
   HISTORIES,
   QUICK,
   LENGTHS,
+  SCYLLADB,
   SOAK;
 
   private static final String OPTIMIZING_COMPILER = "-XX:TieredStopAtLevel=4";
@@ -49,6 +51,7 @@ enum Suite {
     Suite home = homeOf(tags);
     return switch (this) {
       case LENGTHS -> home == QUICK && isIn(tags);
+      case SCYLLADB -> home != SOAK && isIn(tags);
       case SOAK -> home == SOAK || isIn(tags);
       default -> home == this;
     };
@@ -57,6 +60,9 @@ enum Suite {
   private static Suite homeOf(Set<TestTag> tags) {
     if (tags.contains(TestTag.create("long"))) {
       return SOAK;
+    }
+    if (tags.contains(TestTag.create("scylladb-only"))) {
+      return SCYLLADB;
     }
     return Arrays.stream(values())
         .filter(suite -> suite == QUICK || suite.isIn(tags))
@@ -81,6 +87,7 @@ enum Suite {
       case SHARDS, PACKAGES, CONSOLE -> List.of(LONG_SCENARIO_TIMEOUT);
       case DOCUMENTS -> List.of(LONG_SCENARIO_TIMEOUT, WITHOUT_PINS);
       case DRIVERS -> List.of(WITHOUT_PINS);
+      case SCYLLADB -> List.of("-Dpinfold.database=scylladb");
       default -> List.of();
     };
   }
