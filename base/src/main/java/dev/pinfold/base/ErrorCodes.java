@@ -471,6 +471,7 @@ public final class ErrorCodes {
   public static final String STORE_PINS_MISPLACED = "store_pins_misplaced";
   public static final String STORE_READ_ABORTED = "store_read_aborted";
   public static final String STORE_REPLICATED = "store_replicated";
+  public static final String STORE_RESTARTED = "store_restarted";
   public static final String STORE_SCOPE_DIFFERS = "store_scope_differs";
   public static final String STORE_SELFTEST_FAILED = "store_selftest_failed";
   public static final String STORE_STATEMENT_REFUSED = "store_statement_refused";

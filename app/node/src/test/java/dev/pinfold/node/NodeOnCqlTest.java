@@ -13,6 +13,7 @@ import dev.pinfold.backup.Archive;
 import dev.pinfold.backup.ExportWriter;
 import dev.pinfold.backup.targets.DirectoryTarget;
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.cassandra.Database;
 import dev.pinfold.cassandra.Ring;
 import dev.pinfold.cql.pins.CqlPinStore;
 import dev.pinfold.http.admin.Alert;
@@ -62,6 +63,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A node whose pins are on a real Cassandra.
+@Tag("scylladb")
 class NodeOnCqlTest {
 
   private static final Ring RING = Ring.shared(1);
@@ -175,7 +177,10 @@ class NodeOnCqlTest {
 
     NodeConfig strict = config("node_single", Map.of());
     refused = assertThrows(ProblemException.class, () -> TestNode.start(strict).close());
-    assertTrue(refused.getMessage().contains("commitlog_sync is periodic"), refused.getMessage());
+    assertEquals(
+        Database.CASSANDRA.isSelected(),
+        refused.getMessage().contains("commitlog_sync is periodic"),
+        refused.getMessage());
   }
 
   @Test

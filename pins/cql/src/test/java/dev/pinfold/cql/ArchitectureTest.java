@@ -36,6 +36,7 @@ class ArchitectureTest {
   static {
     LAYERS.put("session", List.of());
     LAYERS.put("schema", List.of("session"));
+    LAYERS.put("crash", List.of("session", "schema"));
     LAYERS.put("pins.rows", List.of("session"));
     LAYERS.put("pins.stats", List.of("session", "pins.rows"));
     LAYERS.put("pins.writers", List.of("session"));
@@ -56,6 +57,7 @@ class ArchitectureTest {
         "pins",
         List.of(
             "session",
+            "crash",
             "pins.rows",
             "pins.writers",
             "pins.counts",
@@ -90,11 +92,10 @@ class ArchitectureTest {
   @Test
   void thereIsNoCircle() {
     List<String> above = new ArrayList<>();
-    LAYERS.forEach(
-        (layer, below) -> {
-          assertEquals(List.of(), below.stream().filter(one -> !above.contains(one)).toList());
-          above.add(layer);
-        });
+    LAYERS.forEach((layer, below) -> {
+      assertEquals(List.of(), below.stream().filter(one -> !above.contains(one)).toList());
+      above.add(layer);
+    });
   }
 
   @Test

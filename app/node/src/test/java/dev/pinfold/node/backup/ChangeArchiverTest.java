@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// The archive starts again when its changes no longer lead to the state of the keyspace.
 @Tag("backups")
+@Tag("scylladb")
 class ChangeArchiverTest {
   @TempDir Path directory;
 

@@ -50,6 +50,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Switches from the embedded store to a keyspace and back.
 @Tag("cassandra")
+@Tag("scylladb")
 class StoreSwitchTest {
 
   private static final Clock CLOCK = Clock.systemUTC();

@@ -12,6 +12,7 @@ import dev.pinfold.cql.pins.rows.Slots;
 import dev.pinfold.cql.pins.rows.Stored;
 import dev.pinfold.cql.pins.writers.Writers;
 import dev.pinfold.cql.session.Cql;
+import dev.pinfold.cql.session.Decided;
 import dev.pinfold.cql.session.Decision;
 import dev.pinfold.cql.session.Mutations;
 import dev.pinfold.pins.Outcome;

@@ -89,7 +89,7 @@ final class Completion {
     try {
       List<Statement<?>> writes = new ArrayList<>();
       changes.forEach(change -> writes.addAll(change.writes()));
-      cql.write(Mutations.packed(cql, writes));
+      cql.writeDeferred(Mutations.packed(cql, writes));
       trim(attempts);
       long end = System.nanoTime() + LONGEST_COUNTING.toNanos();
       for (Applied change : changes) {
@@ -106,13 +106,13 @@ final class Completion {
   private void trim(List<Attempt> attempts) {
     for (Attempt attempt : attempts) {
       if (!attempt.events().isEmpty() && Events.trims(attempt.plan().number())) {
-        cql.write(events.trimming(attempt.cid, attempt.plan().number()));
+        cql.writeDeferred(events.trimming(attempt.cid, attempt.plan().number()));
       }
     }
   }
 
   private void complete(Applied change) {
-    cql.write(change.writes());
+    cql.writeDeferred(change.writes());
     change.awaitCounts(Duration.ZERO);
     numbers.settle(change.number());
   }
@@ -123,7 +123,7 @@ final class Completion {
       return;
     }
     try {
-      cql.write(
+      cql.writeDeferred(
           Mutations.joined(
               attempts.stream()
                   .map(attempt -> log.voids(attempt.plan().segment(), attempt.plan().number()))
@@ -138,7 +138,7 @@ final class Completion {
   }
 
   private void abort(Planned plan) {
-    cql.write(List.of(log.voids(plan.segment(), plan.number())));
+    cql.writeDeferred(List.of(log.voids(plan.segment(), plan.number())));
     numbers.settle(plan.number());
   }
 
@@ -146,14 +146,13 @@ final class Completion {
   void resolveLater(Attempt attempt) {
     Applied change = applied(attempt);
     Planned plan = attempt.plan();
-    unfinished.add(
-        () -> {
-          if (change.isCounted() || fence.applied(attempt.cid, plan.number())) {
-            change.count(counts);
-            complete(change);
-          } else {
-            abort(plan);
-          }
-        });
+    unfinished.add(() -> {
+      if (change.isCounted() || fence.applied(attempt.cid, plan.number())) {
+        change.count(counts);
+        complete(change);
+      } else {
+        abort(plan);
+      }
+    });
   }
 }

@@ -4,6 +4,7 @@ import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.base.access.Actor;
+import dev.pinfold.cql.crash.CrashSafeCql;
 import dev.pinfold.cql.pins.changes.ChangeLog;
 import dev.pinfold.cql.pins.changes.Events;
 import dev.pinfold.cql.pins.changes.FeedReader;
@@ -27,6 +28,7 @@ import dev.pinfold.cql.pins.rows.Stored;
 import dev.pinfold.cql.pins.stats.SlotStatistics;
 import dev.pinfold.cql.pins.writers.LeaseTimes;
 import dev.pinfold.cql.pins.writers.Numbers;
+import dev.pinfold.cql.pins.writers.OpenNumbers;
 import dev.pinfold.cql.pins.writers.Writers;
 import dev.pinfold.cql.session.Cql;
 import dev.pinfold.model.Cid;
@@ -59,15 +61,18 @@ import java.lang.System.Logger;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Keeps pins on ScyllaDB or Cassandra; several nodes may serve the same keyspace.
@@ -83,7 +88,7 @@ public final class CqlPinStore implements MovablePinStore {
 
   private static final Duration IDLE_POLL = Duration.ofSeconds(3);
 
-  private final Cql cql;
+  private final CrashSafeCql cql;
   private final PinRules rules;
   private final KnownPins known;
   private final Writers writers;
@@ -110,8 +115,8 @@ public final class CqlPinStore implements MovablePinStore {
   private final LoadTarget loadTarget;
   private volatile @Nullable LoadOptions loadOptions;
 
-  private CqlPinStore(Cql cql, PinRules rules, Clock clock, Writers writers, KnownPins known) {
-    this.cql = cql;
+  private CqlPinStore(Cql session, PinRules rules, Clock clock, Writers writers, KnownPins known) {
+    this.cql = new CrashSafeCql(session, InstantSource.system());
     this.rules = rules.forStore(writers::isUpgraded);
     this.known = known;
     this.writers = writers;
@@ -125,7 +130,7 @@ public final class CqlPinStore implements MovablePinStore {
     this.truth = new PrimaryRowReader(cql, rows, recent);
 
     this.numbers = new Numbers(writers::micros, writers.first() - 1);
-    writers.publish(numbers::openNumbers);
+    writers.publish(this::durableNumbers);
     RegistryLog registryLog = new RegistryLog(cql, writers, numbers, this::settled);
     this.registry = new CqlRegistry(cql, registryLog);
 
@@ -304,6 +309,13 @@ public final class CqlPinStore implements MovablePinStore {
   /// Completes the open changes of dead writers.
   void recover() {
     recovery.recoverAll();
+  }
+
+  /// Returns the open change numbers, after making the rows of all other changes durable.
+  private OpenNumbers durableNumbers() {
+    OpenNumbers open = numbers.openNumbers();
+    cql.sync();
+    return open;
   }
 
   /// The low watermark of all writers.
@@ -607,8 +619,10 @@ public final class CqlPinStore implements MovablePinStore {
   /// Returns the problem that permanently stopped this store's writes, or null. Reopening the store
   /// clears it, unless its kind is [Problem.Kind#CORRUPT].
   public @Nullable Problem failure() {
-    Problem loss = writers.loss();
-    return loss == null ? writing.failure() : loss;
+    return Stream.of(writers.loss(), cql.failure(), writing.failure())
+        .filter(Objects::nonNull)
+        .findFirst()
+        .orElse(null);
   }
 
   /// Returns the names of the other processes that use the keyspace.

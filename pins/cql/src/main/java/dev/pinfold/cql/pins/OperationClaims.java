@@ -8,6 +8,7 @@ import dev.pinfold.cql.pins.lists.Lists;
 import dev.pinfold.cql.pins.rows.PrimaryRowReader;
 import dev.pinfold.cql.pins.writers.Numbers;
 import dev.pinfold.cql.session.Cql;
+import dev.pinfold.cql.session.Decided;
 import dev.pinfold.cql.session.Decision;
 import dev.pinfold.pins.Operation;
 import dev.pinfold.pins.Outcome;

@@ -5,7 +5,7 @@ import dev.pinfold.base.SipHash;
 import dev.pinfold.base.sort.ExternalSorter;
 import dev.pinfold.cql.pins.lists.Entry;
 import dev.pinfold.cql.pins.rows.Slots;
-import dev.pinfold.cql.pins.rows.Tokens;
+import dev.pinfold.cql.session.Tokens;
 import dev.pinfold.model.Cid;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -1,8 +1,6 @@
 package dev.pinfold.cql.schema;
 
 import com.datastax.oss.driver.api.core.CqlSession;
-import com.datastax.oss.driver.api.core.cql.Row;
-import com.datastax.oss.driver.api.core.cql.SimpleStatement;
 import com.datastax.oss.driver.api.core.metadata.Node;
 import com.datastax.oss.driver.api.core.metadata.TokenMap;
 import dev.pinfold.base.ErrorCodes;
@@ -12,7 +10,6 @@ import dev.pinfold.base.ProblemException;
 import dev.pinfold.cql.schema.Checked.Verdict;
 import dev.pinfold.cql.session.Consistency;
 import dev.pinfold.cql.session.CqlConfig;
-import dev.pinfold.cql.session.CqlSessions;
 import dev.pinfold.cql.session.DriverCql;
 import dev.pinfold.cql.session.SerialConsistency;
 import dev.pinfold.cql.session.UpgradeMark;
@@ -21,17 +18,14 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.UUID;
-import org.jspecify.annotations.Nullable;
 
 /// Checks whether a cluster and keyspace can provide the store's guarantees.
 public final class ClusterChecks {
 
   private static final String APPLY = "run \"pinfold cql apply\"";
-  private static final String SETTINGS = "system_views.settings";
+
   private static final String PARTITIONER = "Murmur3Partitioner";
 
   /// A way to lose acknowledged writes, which is a fault unless the operator accepts it.
@@ -92,12 +86,8 @@ public final class ClusterChecks {
       Engine engine = Engine.of(session, node);
       engines.add(engine);
       found.add(clock(node));
-      if (readable) {
-        readable =
-            switch (engine.product()) {
-              case CASSANDRA -> cassandraSettings(node, found);
-              case SCYLLA -> scyllaSettings(node, found);
-            };
+      if (readable && engine.product() == Engine.Product.CASSANDRA) {
+        readable = cassandraSettings(engine, node, found);
       }
     }
     found.add(engines(engines));
@@ -275,18 +265,9 @@ public final class ClusterChecks {
 
   private Checked tablets(Engine engine) {
     String subject = "tablets";
-    Row table =
-        CqlSessions.execute(
-                session,
-                SimpleStatement.newInstance(
-                    "SELECT id FROM system_schema.tables WHERE keyspace_name = ? AND table_name ="
-                        + " 'pins'",
-                    config.keyspace()))
-            .one();
-    UUID id = table == null ? null : table.getUuid(0);
     boolean has;
     try {
-      has = id != null && hasTablets(id);
+      has = !KeyspaceState.tablets(session, config.keyspace(), "last_token").isEmpty();
     } catch (ProblemException e) {
       return rights.missing(subject, "system.tablets", e);
     }
@@ -297,23 +278,6 @@ public final class ClusterChecks {
             "recreate the keyspace with \"pinfold cql apply\", which disables tablets, or upgrade"
                 + " to 2025.4")
         : Checked.fine(subject, "none");
-  }
-
-  private boolean hasTablets(UUID table) {
-    try {
-      return CqlSessions.execute(
-                  session,
-                  SimpleStatement.newInstance(
-                      "SELECT tablet_count FROM system.tablets WHERE table_id = ? LIMIT 1", table))
-              .one()
-          != null;
-    } catch (ProblemException e) {
-      if (!e.problem().code().equals(ErrorCodes.STORE_STATEMENT_REFUSED)) {
-        throw e;
-      }
-      // Without that table there are no tablets.
-      return false;
-    }
   }
 
   // ---- its nodes
@@ -344,37 +308,14 @@ public final class ClusterChecks {
         : Checked.fine(subject, "ahead by " + skew);
   }
 
-  /// Checks the settings of a ScyllaDB node.
-  ///
-  /// @return whether they may be read
-  private boolean scyllaSettings(Node node, List<Checked> found) {
-    String sync;
-    try {
-      sync = setting(node, "system.config", "commitlog_sync");
-    } catch (ProblemException e) {
-      found.add(rights.missing("settings", "system.config", e));
-      return false;
-    }
-    // The values in this table are JSON.
-    if ("\"periodic\"".equals(sync)) {
-      found.add(
-          Checked.warning(
-              "commit log of " + DriverCql.address(node),
-              "commitlog_sync is periodic: if most replicas lose power at the same time, pins"
-                  + " survive but may be missing from lists, work queues and the change feed",
-              "set it to batch, or run \"pinfold cql check --repair\" after such an outage"));
-    }
-    return true;
-  }
-
   /// Checks the settings of a Cassandra node.
   ///
   /// @return whether they may be read
-  private boolean cassandraSettings(Node node, List<Checked> found) {
+  private boolean cassandraSettings(Engine engine, Node node, List<Checked> found) {
     String name = DriverCql.address(node);
     String paxos;
     try {
-      paxos = setting(node, SETTINGS, "paxos_variant");
+      paxos = engine.setting(session, node, "paxos_variant");
     } catch (ProblemException e) {
       found.add(rights.missing("settings", "KEYSPACE system_views", e));
       return false;
@@ -386,7 +327,7 @@ public final class ClusterChecks {
               "paxos_variant is " + paxos,
               "set it to v2, which needs fewer round trips and is safe during range movements"));
     }
-    String sync = setting(node, SETTINGS, "commitlog_sync");
+    String sync = engine.setting(session, node, "commitlog_sync");
     if ("periodic".equals(sync)) {
       String subject = "commit log of " + name;
       String risk =
@@ -403,15 +344,5 @@ public final class ClusterChecks {
     }
 
     return true;
-  }
-
-  private @Nullable String setting(Node node, String table, String name) {
-    Row row =
-        CqlSessions.execute(
-                session,
-                SimpleStatement.newInstance("SELECT value FROM " + table + " WHERE name = ?", name)
-                    .setNode(node))
-            .one();
-    return row == null ? null : Objects.requireNonNullElse(row.getString(0), "");
   }
 }

@@ -10,6 +10,7 @@ import dev.pinfold.cql.session.CqlSessions;
 import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /// Product and version of a database node.
 ///
@@ -61,6 +62,16 @@ record Engine(Product product, int major, int minor, String version) {
       Row row = ask(session, node, "SELECT release_version FROM system.local");
       return of(Product.CASSANDRA, Objects.requireNonNull(row.getString(0)));
     }
+  }
+
+  /// Returns a setting of a node with this engine, or null if it has none of that name.
+  @Nullable String setting(CqlSession session, Node node, String name) {
+    String table = product == Product.SCYLLA ? "system.config" : "system_views.settings";
+    SimpleStatement query =
+        SimpleStatement.newInstance("SELECT value FROM " + table + " WHERE name = ?", name);
+    Row row = CqlSessions.execute(session, query.setNode(node)).one();
+    // ScyllaDB's values are JSON.
+    return row == null ? null : Objects.requireNonNullElse(row.getString(0), "").replace("\"", "");
   }
 
   private static Row ask(CqlSession session, Node node, String cql) {

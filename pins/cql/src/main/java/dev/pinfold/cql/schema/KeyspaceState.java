@@ -3,6 +3,8 @@ package dev.pinfold.cql.schema;
 import com.datastax.oss.driver.api.core.CqlSession;
 import com.datastax.oss.driver.api.core.cql.Row;
 import com.datastax.oss.driver.api.core.cql.SimpleStatement;
+import dev.pinfold.base.ErrorCodes;
+import dev.pinfold.base.ProblemException;
 import dev.pinfold.cql.session.CqlSessions;
 import java.nio.charset.StandardCharsets;
 import java.util.Collections;
@@ -72,6 +74,26 @@ record KeyspaceState(
         tables);
   }
 
+  /// Returns one column of each ScyllaDB tablet of `pins`. It is empty without tablets.
+  static List<Row> tablets(CqlSession session, String keyspace, String column) {
+    String find =
+        "SELECT id FROM system_schema.tables WHERE keyspace_name = ? AND table_name = 'pins'";
+    Row table = CqlSessions.execute(session, SimpleStatement.newInstance(find, keyspace)).one();
+    if (table == null) {
+      return List.of();
+    }
+    String read = "SELECT " + column + " FROM system.tablets WHERE table_id = " + table.getUuid(0);
+    try {
+      return CqlSessions.execute(session, read).all();
+    } catch (ProblemException e) {
+      if (!e.problem().code().equals(ErrorCodes.STORE_STATEMENT_REFUSED)) {
+        throw e;
+      }
+      // Without that table there are no tablets.
+      return List.of();
+    }
+  }
+
   private static Map<String, Integer> tables(CqlSession session, String keyspace) {
     Map<String, Integer> tables = new TreeMap<>();
     CqlSessions.execute(
@@ -94,12 +116,11 @@ record KeyspaceState(
                     + "."
                     + SchemaClaims.TABLE
                     + " WHERE id = 0"))
-        .forEach(
-            row -> {
-              if (!row.isNull("done")) {
-                versions.add(row.getInt("version"));
-              }
-            });
+        .forEach(row -> {
+          if (!row.isNull("done")) {
+            versions.add(row.getInt("version"));
+          }
+        });
     return versions;
   }
 
@@ -121,10 +142,8 @@ record KeyspaceState(
   /// node that was down could permanently miss their rows.
   List<String> hasty() {
     return SchemaVersion.early().stream()
-        .filter(
-            table ->
-                graces.getOrDefault(table, SchemaVersion.GRACE_SECONDS)
-                    < SchemaVersion.GRACE_SECONDS)
+        .filter(table ->
+            graces.getOrDefault(table, SchemaVersion.GRACE_SECONDS) < SchemaVersion.GRACE_SECONDS)
         .toList();
   }
 

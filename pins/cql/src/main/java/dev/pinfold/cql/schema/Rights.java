@@ -31,6 +31,12 @@ final class Rights {
     } else if (isDenied("DELETE FROM " + table + " WHERE name = 'none' IF EXISTS")) {
       missing = "write";
     }
+    if (missing.isEmpty() && isDenied("SELECT version FROM system.versions")) {
+      return Checked.fault(
+          subject,
+          user() + " may not read ScyllaDB's version",
+          "GRANT SELECT ON system.versions TO " + user());
+    }
     return missing.isEmpty()
         ? Checked.fine(subject, "the user can read and write the tables")
         : Checked.fault(

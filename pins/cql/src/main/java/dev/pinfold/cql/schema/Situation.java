@@ -61,13 +61,18 @@ record Situation(
   static Node leader(CqlSession session) {
     List<Node> local = local(session);
     if (local.isEmpty()) {
-      throw new ProblemException(
-          Problem.of(
-              Kind.UNAVAILABLE,
-              ErrorCodes.STORE_UNAVAILABLE,
-              "No node in the local data centre responds: retry later."));
+      throw noNodeResponds();
     }
+
     return local.getFirst();
+  }
+
+  static ProblemException noNodeResponds() {
+    return new ProblemException(
+        Problem.of(
+            Kind.UNAVAILABLE,
+            ErrorCodes.STORE_UNAVAILABLE,
+            "No node in the local data centre responds: retry later."));
   }
 
   static String dataCentre(Node node) {

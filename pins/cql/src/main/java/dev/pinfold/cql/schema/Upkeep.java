@@ -2,7 +2,7 @@ package dev.pinfold.cql.schema;
 
 import com.datastax.oss.driver.api.core.CqlSession;
 import com.datastax.oss.driver.api.core.cql.Row;
-import com.datastax.oss.driver.api.core.cql.SimpleStatement;
+import com.datastax.oss.driver.api.core.metadata.Node;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.cql.session.CqlConfig;
 import dev.pinfold.cql.session.CqlSessions;
@@ -11,9 +11,9 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
+import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -57,10 +57,12 @@ public final class Upkeep {
     }
     List<Checked> found = new ArrayList<>();
     found.add(graces(keyspace));
-    if (situation.engine().product() == Engine.Product.CASSANDRA) {
-      found.add(hints());
-      found.add(repair(situation));
+    found.add(hints(situation.engine()));
+    Checked repair = repair(situation);
+    if (repair != null) {
+      found.add(repair);
     }
+
     return found;
   }
 
@@ -77,24 +79,21 @@ public final class Upkeep {
   }
 
   /// Checks for how long a node that is down is kept what it misses.
-  private Checked hints() {
+  private Checked hints(Engine engine) {
     String subject = "hints";
-    Map<String, String> settings = new TreeMap<>();
+    boolean scylla = engine.product() == Engine.Product.SCYLLA;
+    String key = scylla ? "max_hint_window_in_ms" : "max_hint_window";
+    Node node = Situation.leader(session);
+    String enabled;
+    String window;
     try {
-      for (String name : List.of("hinted_handoff_enabled", "max_hint_window")) {
-        Row row =
-            CqlSessions.execute(
-                    session,
-                    SimpleStatement.newInstance(
-                        "SELECT value FROM system_views.settings WHERE name = ?", name))
-                .one();
-        settings.put(name, row == null ? "" : String.valueOf(row.getString(0)));
-      }
+      enabled = engine.setting(session, node, "hinted_handoff_enabled");
+      window = engine.setting(session, node, key) + (scylla ? "ms" : "");
     } catch (ProblemException e) {
-      return rights.missing(subject, "KEYSPACE system_views", e);
+      return rights.missing(subject, scylla ? "system.config" : "KEYSPACE system_views", e);
     }
-    String window = settings.getOrDefault("max_hint_window", "");
-    if ("false".equals(settings.get("hinted_handoff_enabled"))) {
+
+    if ("false".equals(enabled)) {
       return Checked.warning(
           subject,
           "hinted handoff is off: a node misses all writes made while it is down",
@@ -104,7 +103,7 @@ public final class Upkeep {
         ? Checked.warning(
             subject,
             "the hint window is only " + window,
-            "set max_hint_window to 3h, or repair each node that was down for longer")
+            "set " + key + " to three hours, or repair each node that was down for longer")
         : Checked.fine(subject, "for " + window);
   }
 
@@ -124,13 +123,23 @@ public final class Upkeep {
     };
   }
 
-  private Checked repair(Situation situation) {
+  /// Returns null for ScyllaDB without tablets, which does not record the repairs of `pins`.
+  private @Nullable Checked repair(Situation situation) {
     String subject = "last repair";
+    Engine engine = situation.engine();
+    boolean scylla = engine.product() == Engine.Product.SCYLLA;
     Instant last;
     try {
-      last = lastRepair();
+      List<Row> tablets =
+          engine.prefersTablets()
+              ? KeyspaceState.tablets(session, config.keyspace(), "repair_time")
+              : List.of();
+      if (scylla && tablets.isEmpty()) {
+        return null;
+      }
+      last = scylla ? oldestRepair(tablets) : lastRepair();
     } catch (ProblemException e) {
-      return rights.missing(subject, "KEYSPACE system_distributed", e);
+      return rights.missing(subject, scylla ? "system.tablets" : "KEYSPACE system_distributed", e);
     }
     Instant now = clock.instant();
     if (last != null && last.isAfter(now.minus(REPAIR_WITHIN))) {
@@ -140,8 +149,19 @@ public final class Upkeep {
         subject,
         last == null ? "none recorded" : last.toString(),
         "once a week, "
-            + situation.engine().repairing(config.keyspace(), situation.localDataCentre())
-            + " pins");
+            + (scylla
+                ? "on one node: nodetool cluster repair " + config.keyspace()
+                : engine.repairing(config.keyspace(), situation.localDataCentre()) + " pins"));
+  }
+
+  /// Returns null if a tablet has never been repaired.
+  private static @Nullable Instant oldestRepair(List<Row> tablets) {
+    Instant oldest =
+        tablets.stream()
+            .map(row -> Objects.requireNonNullElse(row.getInstant(0), Instant.EPOCH))
+            .min(Comparator.naturalOrder())
+            .orElseThrow();
+    return oldest.equals(Instant.EPOCH) ? null : oldest;
   }
 
   /// The end of the last one that went well over all tables or `pins`; null if none is known.

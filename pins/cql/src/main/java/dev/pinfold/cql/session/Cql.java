@@ -47,6 +47,12 @@ public interface Cql extends AutoCloseable {
   /// durable.
   void write(List<? extends Statement<?>> statements);
 
+  /// Executes plain writes like [#write], except that a crash of the database can lose them until
+  /// this server publishes its next horizon.
+  default void writeDeferred(List<? extends Statement<?>> statements) {
+    write(statements);
+  }
+
   /// Executes a conditional statement or batch. Never retried once it may have been received. A
   /// time-out of the statement applies if it is shorter than the default.
   Decision decide(Statement<?> statement);

@@ -9,9 +9,11 @@ import com.datastax.oss.driver.api.core.cql.Statement;
 import com.datastax.oss.driver.api.core.loadbalancing.NodeDistance;
 import com.datastax.oss.driver.api.core.metadata.Node;
 import com.datastax.oss.driver.api.core.metadata.NodeState;
+import com.datastax.oss.driver.api.core.metadata.TokenMap;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.cql.session.Observer.Operation;
 import dev.pinfold.cql.session.Observer.Outcome;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -83,15 +85,14 @@ public final class DriverCql implements Cql {
         CompletableFuture.completedFuture(cql)
             .thenCompose(text -> Call.start(ground, true, _ -> session.prepareAsync(text)))
             .thenApply(end -> prepared(end, System.nanoTime() - start))
-            .whenComplete(
-                (answer, error) -> {
-                  if (error == null) {
-                    mine.complete(answer);
-                  } else {
-                    prepared.remove(cql, mine);
-                    mine.completeExceptionally(Waiting.cause(error));
-                  }
-                });
+            .whenComplete((answer, error) -> {
+              if (error == null) {
+                mine.complete(answer);
+              } else {
+                prepared.remove(cql, mine);
+                mine.completeExceptionally(Waiting.cause(error));
+              }
+            });
     return get(mine);
   }
 
@@ -157,21 +158,19 @@ public final class DriverCql implements Cql {
       Statement<?> statement, List<Row> rows, CompletableFuture<@Nullable Void> done) {
     CompletableFuture<?> _ =
         page(statement)
-            .thenAccept(
-                page -> {
-                  page.currentPage().forEach(rows::add);
-                  Statement<?> next = PagedRows.after(page, statement);
-                  if (next == null) {
-                    done.complete(null);
-                  } else {
-                    collect(next, rows, done);
-                  }
-                })
-            .exceptionally(
-                error -> {
-                  done.completeExceptionally(error);
-                  return null;
-                });
+            .thenAccept(page -> {
+              page.currentPage().forEach(rows::add);
+              Statement<?> next = PagedRows.after(page, statement);
+              if (next == null) {
+                done.complete(null);
+              } else {
+                collect(next, rows, done);
+              }
+            })
+            .exceptionally(error -> {
+              done.completeExceptionally(error);
+              return null;
+            });
   }
 
   private CompletableFuture<AsyncResultSet> page(Statement<?> statement) {
@@ -210,17 +209,16 @@ public final class DriverCql implements Cql {
 
   private CompletableFuture<Decision> decision(Statement<?> statement) {
     return execute(Operation.DECIDE, DriverOptions.DECIDE, statement, false)
-        .thenApply(
-            end -> {
-              Failure failure = end.failure();
-              if (failure == null) {
-                return decided(Objects.requireNonNull(end.answer()));
-              }
-              if (failure.unsent()) {
-                throw new ProblemException(failure.problem());
-              }
-              return new Decision.Unknown(failure.problem());
-            });
+        .thenApply(end -> {
+          Failure failure = end.failure();
+          if (failure == null) {
+            return decided(Objects.requireNonNull(end.answer()));
+          }
+          if (failure.unsent()) {
+            throw new ProblemException(failure.problem());
+          }
+          return new Decision.Unknown(failure.problem());
+        });
   }
 
   private static Decision decided(AsyncResultSet answer) {
@@ -251,30 +249,38 @@ public final class DriverCql implements Cql {
   private CompletableFuture<Call.End<AsyncResultSet>> execute(
       Operation operation, String profile, Statement<?> statement, boolean repeatable) {
     long start = System.nanoTime();
-    Statement<?> prepared = statement.setExecutionProfileName(profile);
+    Statement<?> prepared = withToken(statement).setExecutionProfileName(profile);
     boolean traced = slow.traces();
     Statement<?> sent = traced ? prepared.setTracing(true) : prepared;
     return Call.<AsyncResultSet>start(
             ground,
             repeatable,
             allowed -> session.executeAsync(sent.setTimeout(shorter(sent, allowed))))
-        .whenComplete(
-            (end, _) -> {
-              long nanos = System.nanoTime() - start;
-              AsyncResultSet answer = end.answer();
-              Failure failure = end.failure();
-              observer.ended(
-                  operation,
-                  Tables.of(statement),
-                  outcome(operation, answer, failure),
-                  nanos,
-                  end.retries(),
-                  answer == null ? 0 : answer.getExecutionInfo().getSpeculativeExecutionCount());
-              slow.ended(operation, statement, answer, failure, nanos, end.retries());
-              if (answer != null) {
-                slow.warned(statement, answer);
-              }
-            });
+        .whenComplete((end, _) -> {
+          long nanos = System.nanoTime() - start;
+          AsyncResultSet answer = end.answer();
+          Failure failure = end.failure();
+          observer.ended(
+              operation,
+              Tables.of(statement),
+              outcome(operation, answer, failure),
+              nanos,
+              end.retries(),
+              answer == null ? 0 : answer.getExecutionInfo().getSpeculativeExecutionCount());
+          slow.ended(operation, statement, answer, failure, nanos, end.retries());
+          if (answer != null) {
+            slow.warned(statement, answer);
+          }
+        });
+  }
+
+  /// Without an explicit token, the driver sends a statement on a tablet to any node.
+  private Statement<?> withToken(Statement<?> statement) {
+    ByteBuffer key = statement.getRoutingKey();
+    TokenMap tokens = session.getMetadata().getTokenMap().orElse(null);
+    return key == null || tokens == null
+        ? statement
+        : statement.setRoutingToken(tokens.newToken(key));
   }
 
   private static Duration shorter(Statement<?> statement, Duration allowed) {

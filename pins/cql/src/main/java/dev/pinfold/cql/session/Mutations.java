@@ -34,6 +34,9 @@ public final class Mutations {
 
   private static final int PACKED_BYTES_MAX = 5 << 10;
 
+  /// ScyllaDB warns only about the size of a batch, at 128 KB.
+  private static final int SCYLLA_PACKED_BYTES_MAX = 32 << 10;
+
   /// Cassandra counts the timestamp and the expiry of each cell in addition to its value.
   private static final int CELL_BYTES = 20;
 
@@ -45,8 +48,10 @@ public final class Mutations {
     private int bytes;
     private int partitions = 1;
 
-    boolean fits(Group other) {
-      return partitions < PACKED_PARTITIONS_MAX && bytes + other.bytes <= PACKED_BYTES_MAX;
+    boolean fits(Group other, Node replica) {
+      return replica.getShardingInfo() == null
+          ? partitions < PACKED_PARTITIONS_MAX && bytes + other.bytes <= PACKED_BYTES_MAX
+          : bytes + other.bytes <= SCYLLA_PACKED_BYTES_MAX;
     }
   }
 
@@ -63,18 +68,16 @@ public final class Mutations {
     return combined(writes, write -> replicas(cql, write));
   }
 
-  /// Returns no replicas for ScyllaDB, where a partition belongs to one core and possibly a tablet.
+  /// Tablets do not follow the token map. If the cluster has more nodes than replicas, the
+  /// coordinator then forwards some rows of a batch.
   private static Set<Node> replicas(Cql cql, BoundStatement write) {
-    Set<Node> replicas =
-        cql.session()
-            .getMetadata()
-            .getTokenMap()
-            .map(
-                tokens ->
-                    tokens.getReplicas(
-                        Objects.requireNonNull(write.getRoutingKeyspace()), partition(write).key()))
-            .orElse(Set.of());
-    return replicas.stream().allMatch(node -> node.getShardingInfo() == null) ? replicas : Set.of();
+    return cql.session()
+        .getMetadata()
+        .getTokenMap()
+        .map(tokens ->
+            tokens.getReplicas(
+                Objects.requireNonNull(write.getRoutingKeyspace()), partition(write).key()))
+        .orElse(Set.of());
   }
 
   private static List<Statement<?>> combined(
@@ -95,7 +98,7 @@ public final class Mutations {
     for (Group group : groups) {
       Set<Node> nodes = replicas.apply(group.writes.getFirst());
       Group pack = open.get(nodes);
-      if (nodes.isEmpty() || pack == null || !pack.fits(group)) {
+      if (nodes.isEmpty() || pack == null || !pack.fits(group, nodes.iterator().next())) {
         open.put(nodes, group);
         packs.add(group);
       } else {

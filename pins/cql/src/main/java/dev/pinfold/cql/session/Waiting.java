@@ -27,7 +27,7 @@ public final class Waiting {
     }
   }
 
-  static ProblemException interrupted(InterruptedException e) {
+  public static ProblemException interrupted(InterruptedException e) {
     return new ProblemException(
         Problem.of(
             Kind.CANCELLED, ErrorCodes.INTERRUPTED, "Interrupted while waiting for the database."),

@@ -11,6 +11,7 @@ import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.base.Sha256;
 import dev.pinfold.cassandra.CommitLogSync;
+import dev.pinfold.cassandra.Database;
 import dev.pinfold.cassandra.Ring;
 import dev.pinfold.cassandra.RingNode;
 import dev.pinfold.cassandra.RingOptions;
@@ -46,9 +47,7 @@ import dev.pinfold.pins.rules.RetryPolicy;
 import dev.pinfold.pins.testkit.Invariants;
 import dev.pinfold.pins.testkit.Samples;
 import java.nio.ByteBuffer;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -70,6 +69,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Reads a heavily edited keyspace on a node whose clock has advanced by days. The node's tombstone
 /// limit is lowered, so that a few pins exceed it.
 @Tag("cassandra")
+@Tag("scylladb")
 @Tag("nodes")
 class AgedKeyspaceTest {
 
@@ -80,14 +80,14 @@ class AgedKeyspaceTest {
   /// The CIDs share one partition of the index by peer.
   private final Iterator<Cid> unused =
       IntStream.iterate(0, n -> n + 1)
-          .mapToObj(
-              n ->
-                  Cid.v1(
-                      Cid.RAW,
-                      Multihash.of(
-                          Multihash.SHA2_256, Sha256.of(ByteBuffer.allocate(4).putInt(n).array()))))
+          .mapToObj(n ->
+              Cid.v1(
+                  Cid.RAW,
+                  Multihash.of(
+                      Multihash.SHA2_256, Sha256.of(ByteBuffer.allocate(4).putInt(n).array()))))
           .filter(cid -> PinDigests.bucket(cid) == 7)
           .iterator();
+
   private final Set<Cid> expected = new HashSet<>();
   private Clock clock;
   private final AtomicLong skippedNanos = new AtomicLong();
@@ -108,11 +108,7 @@ class AgedKeyspaceTest {
         editHeavily();
         killAServerAfterItsCommit();
       }
-      Files.writeString(
-          node.directory().resolve("conf/cassandra.yaml"),
-          "tombstone_warn_threshold: %d%ntombstone_failure_threshold: %1$d%n"
-              .formatted(TOMBSTONES_MAX),
-          StandardOpenOption.APPEND);
+      node.limitTombstones(TOMBSTONES_MAX);
       for (int days : List.of(4, 11)) {
         node.stop();
         node.setClockAhead(Duration.ofDays(days));
@@ -219,7 +215,18 @@ class AgedKeyspaceTest {
             .toList());
   }
 
+  /// ScyllaDB ends a page instead of aborting the read.
   private void assertAborted(String table) {
+    if (Database.SCYLLADB.isSelected()) {
+      assertTrue(
+          cql.session()
+              .executeAsync("SELECT * FROM " + table)
+              .toCompletableFuture()
+              .join()
+              .hasMorePages(),
+          table);
+      return;
+    }
     Problem problem =
         assertThrows(
                 ProblemException.class,
@@ -284,10 +291,9 @@ class AgedKeyspaceTest {
   private void report(List<Cid> cids, Observation observation) {
     apply(
         store.pins(cids).stream()
-            .map(
-                pin ->
-                    new Command.Acknowledge(
-                        pin.cid(), "a", pin.placements().get("a").epoch(), observation, "", 7)));
+            .map(pin ->
+                new Command.Acknowledge(
+                    pin.cid(), "a", pin.placements().get("a").epoch(), observation, "", 7)));
   }
 
   private void apply(Stream<Command> commands) {

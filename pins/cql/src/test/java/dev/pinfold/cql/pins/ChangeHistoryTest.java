@@ -42,6 +42,7 @@ import org.junit.jupiter.api.Test;
 /// The history has each state that a reader saw at the time, also with ScyllaDB's behaviour.
 @Tag("cassandra")
 @Tag("contracts")
+@Tag("scylladb")
 class ChangeHistoryTest {
   private Severed cql;
   private CqlPinStore store;

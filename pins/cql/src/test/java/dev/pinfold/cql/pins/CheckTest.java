@@ -56,6 +56,7 @@ import org.junit.jupiter.api.Test;
 
 /// The check finds what is wrong and mends what can be mended.
 @Tag("cassandra")
+@Tag("scylladb")
 @Tag("contracts")
 class CheckTest {
 

@@ -6,6 +6,7 @@ import org.junit.jupiter.api.Tag;
 
 /// The CQL store keeps the contract, on one node.
 @Tag("cassandra")
+@Tag("scylladb")
 @Tag("contracts")
 class CqlPinStoreTest extends CqlPinStoreContract {
 

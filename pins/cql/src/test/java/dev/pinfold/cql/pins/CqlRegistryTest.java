@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("cassandra")
+@Tag("scylladb")
 class CqlRegistryTest extends RegistryContract {
 
   private final Cql cql = SharedKeyspace.cql();

@@ -56,6 +56,7 @@ import org.junit.jupiter.api.Timeout;
 /// A node that is killed between any two statements leaves nothing that another one cannot finish;
 /// and what became of a change is found out when its answer was lost.
 @Tag("cassandra")
+@Tag("scylladb")
 class KilledTest {
 
   private static final Instant NOW = Instant.parse("2026-03-01T12:00:00Z");

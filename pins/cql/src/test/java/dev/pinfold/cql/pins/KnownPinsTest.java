@@ -58,6 +58,7 @@ import org.junit.jupiter.api.Test;
 /// A node that knows a pin from its last change saves a read, and is never late with an answer: two
 /// nodes change the same pins, each guessing whatever it knows.
 @Tag("cassandra")
+@Tag("scylladb")
 @Tag("contracts")
 class KnownPinsTest {
 

@@ -31,6 +31,7 @@ import org.junit.jupiter.api.Test;
 
 /// Counts the conditional writes in the life of a pin.
 @Tag("cassandra")
+@Tag("scylladb")
 class PaxosRoundsTest {
 
   private static final Cid CID = Samples.v1(1);
@@ -81,10 +82,9 @@ class PaxosRoundsTest {
     store
         .apply(
             Stream.of("a", "b")
-                .map(
-                    peer ->
-                        new Command.Acknowledge(
-                            CID, peer, pin.placements().get(peer).epoch(), observation, "", size))
+                .map(peer ->
+                    new Command.Acknowledge(
+                        CID, peer, pin.placements().get(peer).epoch(), observation, "", size))
                 .map(Submission::of)
                 .toList())
         .forEach(Outcome::orThrow);

@@ -66,6 +66,7 @@ import org.junit.jupiter.api.Test;
 /// Tests the rows of a CID that many owners request, with ScyllaDB's behaviour.
 @Tag("cassandra")
 @Tag("contracts")
+@Tag("scylladb")
 class RequestPagesTest {
 
   private static final Cid CID = Samples.v0(1);

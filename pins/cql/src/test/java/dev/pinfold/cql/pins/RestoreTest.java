@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.datastax.oss.driver.api.core.CqlSession;
 import com.datastax.oss.driver.api.core.cql.SimpleStatement;
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.cassandra.Database;
 import dev.pinfold.cassandra.Ring;
 import dev.pinfold.cassandra.RingNode;
 import dev.pinfold.cql.Configs;
@@ -26,6 +27,7 @@ import dev.pinfold.pins.rules.RetryPolicy;
 import dev.pinfold.pins.testkit.Invariants;
 import dev.pinfold.pins.testkit.Samples;
 import java.io.IOException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -44,6 +46,7 @@ import org.junit.jupiter.api.Test;
 /// describes it.
 @Tag("cassandra")
 @Tag("nodes")
+@Tag("scylladb")
 class RestoreTest {
 
   private static final Ring RING = Ring.shared(1);
@@ -67,17 +70,16 @@ class RestoreTest {
     Instant now = Instant.now();
     List<Submission> batch =
         IntStream.range(first, first + BATCH)
-            .mapToObj(
-                i ->
-                    Submission.of(
-                        new Command.Want(
-                            Samples.v1(i),
-                            RequestId.of(now.toEpochMilli(), 1 + i % 3, i),
-                            true,
-                            Samples.some(1, 1),
-                            now,
-                            Samples.on("a"),
-                            null)))
+            .mapToObj(i ->
+                Submission.of(
+                    new Command.Want(
+                        Samples.v1(i),
+                        RequestId.of(now.toEpochMilli(), 1 + i % 3, i),
+                        true,
+                        Samples.some(1, 1),
+                        now,
+                        Samples.on("a"),
+                        null)))
             .toList();
     store.apply(batch).forEach(outcome -> outcome.orThrow());
   }
@@ -94,14 +96,13 @@ class RestoreTest {
         want(store, written);
         written += BATCH;
         if (written == before) {
-          Thread.startVirtualThread(
-              () -> {
-                try {
-                  saved.complete(RING.node(0).nodetool("snapshot", "-t", TAG, KEYSPACE));
-                } catch (IOException | InterruptedException | RuntimeException e) {
-                  saved.completeExceptionally(e);
-                }
-              });
+          Thread.startVirtualThread(() -> {
+            try {
+              saved.complete(RING.node(0).nodetool("snapshot", "-t", TAG, KEYSPACE));
+            } catch (IOException | InterruptedException | RuntimeException e) {
+              saved.completeExceptionally(e);
+            }
+          });
         }
       }
       assertTrue(saved.get().contains(TAG), saved.get());
@@ -115,11 +116,13 @@ class RestoreTest {
           .execute(
               SimpleStatement.newInstance(
                   "SELECT table_name FROM system_schema.tables WHERE keyspace_name = ?", KEYSPACE))
-          .forEach(
-              table ->
-                  session.execute(
-                      SimpleStatement.newInstance("TRUNCATE " + KEYSPACE + "." + table.getString(0))
-                          .setTimeout(LONG)));
+          .all()
+          .stream()
+          .filter(table -> !table.getString(0).contains("$"))
+          .forEach(table ->
+              session.execute(
+                  SimpleStatement.newInstance("TRUNCATE " + KEYSPACE + "." + table.getString(0))
+                      .setTimeout(LONG)));
     }
   }
 
@@ -133,7 +136,20 @@ class RestoreTest {
       Path snapshot = table.resolve("snapshots").resolve(TAG);
       if (hasSstables(snapshot)) {
         String name = table.getFileName().toString().split("-", -1)[0];
-        node.nodetool("import", "--copy-data", KEYSPACE, name, snapshot.toString());
+        if (Database.CASSANDRA.isSelected()) {
+          node.nodetool("import", "--copy-data", KEYSPACE, name, snapshot.toString());
+        } else if (!name.contains("$")) {
+          upload(snapshot, table.resolve("upload"));
+          node.nodetool("refresh", KEYSPACE, name, "--load-and-stream");
+        }
+      }
+    }
+  }
+
+  private static void upload(Path snapshot, Path upload) throws IOException {
+    try (DirectoryStream<Path> files = Files.newDirectoryStream(snapshot, "*-big-*")) {
+      for (Path file : files) {
+        Files.copy(file, upload.resolve(file.getFileName()));
       }
     }
   }

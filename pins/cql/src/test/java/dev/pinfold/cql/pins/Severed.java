@@ -99,6 +99,10 @@ final class Severed extends GuardedCql {
     } catch (ProblemException e) {
       return CompletableFuture.failedStage(e);
     }
+    // The write journal of ScyllaDB is in this table.
+    if ("registry".equals(String.valueOf(statement.getRoutingTable()))) {
+      return cql.decideAsync(statement);
+    }
     return switch (answers) {
       case TOLD -> cql.decideAsync(statement);
       case LOST -> cql.decideAsync(statement).thenApply(_ -> new Decision.Unknown(unknown));

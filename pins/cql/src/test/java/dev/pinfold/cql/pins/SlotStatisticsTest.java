@@ -29,6 +29,7 @@ import org.junit.jupiter.api.Test;
 
 /// The partition statistics of two servers follow the pins and show a skewed load.
 @Tag("cassandra")
+@Tag("scylladb")
 @Tag("contracts")
 class SlotStatisticsTest {
 

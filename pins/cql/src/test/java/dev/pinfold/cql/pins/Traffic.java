@@ -67,6 +67,9 @@ final class Traffic {
     switch (item) {
       case BatchStatement batch -> batch.forEach(this::count);
       case List<?> list -> list.forEach(this::count);
+      // An entry of ScyllaDB's write journal also has the deferred writes of earlier changes.
+      case BoundStatement entry
+          when entry.getPreparedStatement().getQuery().endsWith("marks = NULL") -> {}
       case BoundStatement statement -> {
         statements++;
         sent += statement.getValues().stream().mapToInt(Traffic::length).sum();

@@ -39,6 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// and any node of the database can be lost.
 @Tag("cassandra")
 @Tag("nodes")
+@Tag("scylladb")
 class TwoDataCentresTest {
 
   private static final Instant NOW = Instant.parse("2026-03-01T12:00:00Z");
@@ -77,13 +78,12 @@ class TwoDataCentresTest {
         RandomClient client = new RandomClient((int) seed * 4 + i, seed * 4 + i, CIDS, NOW);
         CqlPinStore store = stores.get(i % stores.size());
         clients.add(
-            threads.submit(
-                () -> {
-                  while (recorder.done() < end) {
-                    client.ask(store, recorder);
-                  }
-                  return client;
-                }));
+            threads.submit(() -> {
+              while (recorder.done() < end) {
+                client.ask(store, recorder);
+              }
+              return client;
+            }));
       }
       for (Future<?> client : clients) {
         client.get();

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
 
 /// The retention deletes only the counters of days that are both closed and old enough.
 @Tag("cassandra")
+@Tag("scylladb")
 class UsageRetentionTest {
   private static final LocalDate FIRST = LocalDate.parse("2020-01-01");
 
@@ -55,9 +56,8 @@ class UsageRetentionTest {
     Cql cql = cluster.shared();
     PreparedStatement read = cql.prepare("SELECT writer FROM pin_counts WHERE subject = ?");
     return IntStream.range(0, 5)
-        .filter(
-            day ->
-                cql.one(read.bind(CountSubject.usage(owner, FIRST.plusDays(day)).name())) != null)
+        .filter(day ->
+            cql.one(read.bind(CountSubject.usage(owner, FIRST.plusDays(day)).name())) != null)
         .boxed()
         .toList();
   }

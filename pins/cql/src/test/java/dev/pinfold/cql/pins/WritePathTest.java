@@ -57,6 +57,7 @@ import org.junit.jupiter.api.Test;
 /// Tests the statements and rows that changes produce, on two servers.
 @Tag("cassandra")
 @Tag("contracts")
+@Tag("scylladb")
 class WritePathTest {
 
   private static final int PINS = 128;
@@ -105,11 +106,10 @@ class WritePathTest {
 
   private static List<Outcome> requestConcurrently(List<CqlPinStore> servers) {
     return IntStream.range(0, PINS)
-        .mapToObj(
-            n ->
-                CompletableFuture.supplyAsync(
-                    () -> servers.get(n % servers.size()).apply(want(n, "video " + n)),
-                    Thread::startVirtualThread))
+        .mapToObj(n ->
+            CompletableFuture.supplyAsync(
+                () -> servers.get(n % servers.size()).apply(want(n, "video " + n)),
+                Thread::startVirtualThread))
         .toList()
         .stream()
         .map(CompletableFuture::join)

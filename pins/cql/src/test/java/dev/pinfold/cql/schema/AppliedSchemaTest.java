@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Test;
 
 /// The schema as it was applied to the keyspace that tests share.
 @Tag("cassandra")
+@Tag("scylladb")
 class AppliedSchemaTest {
 
   private final Schema schema = new Schema(SharedKeyspace.config(), _ -> {});

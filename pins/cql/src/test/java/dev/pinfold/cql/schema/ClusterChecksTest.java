@@ -8,6 +8,7 @@ import com.datastax.oss.driver.api.core.CqlSession;
 import com.datastax.oss.driver.api.core.cql.SimpleStatement;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.cassandra.Database;
 import dev.pinfold.cassandra.Ring;
 import dev.pinfold.cql.Configs;
 import dev.pinfold.cql.schema.Checked.Verdict;
@@ -32,9 +33,11 @@ import org.junit.jupiter.api.Test;
 /// Against a real ring.
 @Tag("cassandra")
 @Tag("nodes")
+@Tag("scylladb")
 class ClusterChecksTest {
 
   private static final Ring RING = Ring.shared(3);
+  private static final boolean SCYLLA = Database.SCYLLADB.isSelected();
   private static final CqlConfig GOOD = Configs.of(RING, "checks_good");
 
   /// The shared rings sync their commit logs periodically.
@@ -86,7 +89,7 @@ class ClusterChecksTest {
     ClusterChecks.require(found);
     assertEquals(3, found.stream().filter(one -> one.subject().startsWith("clock of")).count());
     assertEquals(
-        3,
+        SCYLLA ? 0 : 3,
         found.stream()
             .filter(one -> one.subject().startsWith("commit log of"))
             .filter(one -> one.verdict() == Verdict.WARNING)
@@ -98,9 +101,13 @@ class ClusterChecksTest {
   }
 
   @Test
-  void require_periodicCommitLogIsNotAccepted_namesTheSettingAndTheKey() {
+  void require_periodicCommitLogIsNotAccepted_rejectsOnlyCassandra() {
     try (DriverCql cql = CqlSessions.open(GOOD, Observer.NONE)) {
       List<Checked> found = new ClusterChecks(cql, Set.of(), Clock.systemUTC()).run();
+      if (SCYLLA) {
+        assertEquals(List.of(), faults(found));
+        return;
+      }
       Problem problem =
           assertThrows(ProblemException.class, () -> ClusterChecks.require(found)).problem();
 
@@ -243,15 +250,21 @@ class ClusterChecksTest {
     new Schema(GOOD, _ -> {}).apply(Wanted.asItIs(false));
     assertEquals(Verdict.FINE, of(run(GOOD), "durable writes").verdict());
     assertEquals(Verdict.FINE, of(upkeep(), "deleted rows").verdict());
-    assertEquals("for 3h", of(upkeep(), "hints").found());
+    assertEquals(SCYLLA ? "for 10800000ms" : "for 3h", of(upkeep(), "hints").found());
   }
 
   @Test
   void aRepairIsAskedForUntilThereWasOne() throws Exception {
+    if (SCYLLA && !Database.hasTablets()) {
+      assertEquals(
+          List.of("deleted rows", "hints"), upkeep().stream().map(Checked::subject).toList());
+      return;
+    }
     Checked before = of(upkeep(), "last repair");
     assertEquals(Verdict.WARNING, before.verdict());
-    assertTrue(before.advice().contains("nodetool repair -full checks_good pins"), before.advice());
-    RING.node(0).nodetool("repair", "-full", GOOD.keyspace(), "pins");
+    String command = SCYLLA ? "cluster repair checks_good" : "repair -full checks_good pins";
+    assertTrue(before.advice().contains("nodetool " + command), before.advice());
+    RING.node(0).nodetool(command.split(" "));
     assertEquals(Verdict.FINE, of(upkeep(), "last repair").verdict());
   }
 

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.datastax.oss.driver.api.core.CqlSession;
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.cassandra.Database;
 import dev.pinfold.cassandra.Ring;
 import dev.pinfold.cassandra.RingOptions;
 import dev.pinfold.cql.Configs;
@@ -28,7 +29,12 @@ import org.junit.jupiter.api.io.TempDir;
 /// Against a node where users may do only what they were granted.
 @Tag("cassandra")
 @Tag("nodes")
+@Tag("scylladb")
 class RightsTest {
+
+  /// Cassandra caches permissions for two seconds, and each shard of ScyllaDB for up to ten.
+  private static final Duration CACHES_EXPIRE =
+      Duration.ofSeconds(Database.SCYLLADB.isSelected() ? 12 : 2);
 
   @TempDir private Path directory;
 
@@ -76,12 +82,25 @@ class RightsTest {
           session.execute(grant);
         }
       }
-      // Nodes keep what they know of rights for two seconds.
+      Pause.of(CACHES_EXPIRE);
       List<Checked> found = worse(app);
-      while (found.getFirst().subject().equals("rights")) {
+      while (found.getFirst().found().endsWith("the tables")) {
         Pause.of(Duration.ofMillis(200));
         found = worse(app);
       }
+      if (Database.SCYLLADB.isSelected()) {
+        assertEquals("GRANT SELECT ON system.versions TO app", found.getFirst().advice());
+        try (CqlSession session = CqlSessions.administration(root)) {
+          session.execute(found.getFirst().advice());
+        }
+        Pause.of(CACHES_EXPIRE);
+        assertEquals(List.of(), worse(app));
+        try (DriverCql cql = CqlSessions.open(app, Observer.NONE)) {
+          assertEquals(CommitLog.LOSES_PLAIN_WRITES, CommitLog.of(cql.session()));
+        }
+        return;
+      }
+
       assertEquals(List.of("settings"), found.stream().map(Checked::subject).toList());
       assertEquals(Verdict.WARNING, found.getFirst().verdict());
       assertTrue(

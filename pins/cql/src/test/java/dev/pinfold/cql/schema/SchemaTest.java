@@ -33,6 +33,7 @@ import org.junit.jupiter.api.Test;
 /// Against a real ring.
 @Tag("cassandra")
 @Tag("nodes")
+@Tag("scylladb")
 class SchemaTest {
 
   private static final Ring RING = Ring.shared(3);
@@ -81,6 +82,7 @@ class SchemaTest {
                   config.keyspace()))
           .forEach(row -> tables.add(row.getString(0)));
     }
+    tables.removeIf(table -> table.endsWith("$paxos"));
     return tables;
   }
 
@@ -156,11 +158,10 @@ class SchemaTest {
                         "SELECT table_name, id FROM system_schema.tables WHERE keyspace_name = ?",
                         config.keyspace())
                     .setNode(node))
-            .forEach(
-                row ->
-                    ids.computeIfAbsent(row.getString(0), _ -> new TreeSet<>())
-                        .add(row.getUuid(1)));
+            .forEach(row ->
+                ids.computeIfAbsent(row.getString(0), _ -> new TreeSet<>()).add(row.getUuid(1)));
       }
+      ids.keySet().removeIf(table -> table.endsWith("$paxos"));
       assertEquals(TABLES, ids.keySet());
       ids.forEach((table, its) -> assertEquals(1, its.size(), table));
       assertTrue(Agreement.holds(session));

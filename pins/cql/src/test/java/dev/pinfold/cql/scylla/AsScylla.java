@@ -1,5 +1,6 @@
 package dev.pinfold.cql.scylla;
 
+import dev.pinfold.cassandra.Database;
 import dev.pinfold.cassandra.Ring;
 import dev.pinfold.cql.Configs;
 import dev.pinfold.cql.SharedKeyspace;
@@ -11,11 +12,14 @@ import dev.pinfold.cql.session.Observer;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
-/// The [SharedKeyspace] behind a [ScyllaProxy]. Both last as long as the JVM.
+/// The [SharedKeyspace] with ScyllaDB's behavior. A Cassandra node of the tests is put behind a
+/// [ScyllaProxy], which lasts as long as the JVM. ScyllaDB and a given cluster are used directly.
 public final class AsScylla {
 
-  static final ScyllaProxy PROXY = start();
+  static final @Nullable ScyllaProxy PROXY =
+      Database.SCYLLADB.isSelected() || Ring.shared(1).nodes().isEmpty() ? null : start();
 
   private static final DriverCql CQL =
       CqlSessions.open(config(SharedKeyspace.config().keyspace()), Observer.NONE);
@@ -30,9 +34,11 @@ public final class AsScylla {
     }
   }
 
-  /// Returns the configuration of any keyspace behind the proxy.
+  /// Returns the configuration of any keyspace.
   public static CqlConfig config(String keyspace) {
-    return Configs.with(CqlConfig.of(List.of(PROXY.contact()), keyspace), Configs.patient());
+    return PROXY == null
+        ? Configs.of(Ring.shared(1), keyspace)
+        : Configs.with(CqlConfig.of(List.of(PROXY.contact()), keyspace), Configs.patient());
   }
 
   /// Returns the session; closing the result has no effect.

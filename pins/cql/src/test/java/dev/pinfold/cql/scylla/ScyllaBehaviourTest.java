@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.datastax.oss.driver.api.core.cql.AsyncResultSet;
 import com.datastax.oss.driver.api.core.cql.BatchStatement;
 import com.datastax.oss.driver.api.core.cql.BoundStatement;
 import com.datastax.oss.driver.api.core.cql.DefaultBatchType;
@@ -20,12 +21,14 @@ import dev.pinfold.cql.pins.rows.PinRows;
 import dev.pinfold.cql.pins.rows.Slots;
 import dev.pinfold.cql.schema.Checked;
 import dev.pinfold.cql.schema.ClusterChecks;
+import dev.pinfold.cql.schema.CommitLog;
 import dev.pinfold.cql.schema.Schema;
 import dev.pinfold.cql.session.Cql;
 import dev.pinfold.cql.session.CqlConfig;
 import dev.pinfold.cql.session.CqlSessions;
 import dev.pinfold.cql.session.Decision;
 import dev.pinfold.cql.session.DriverCql;
+import dev.pinfold.cql.session.Mutations;
 import dev.pinfold.cql.session.Observer;
 import dev.pinfold.model.Cid;
 import dev.pinfold.pins.testkit.Samples;
@@ -39,6 +42,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
@@ -47,8 +51,10 @@ import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// The proxy imposes its rules, and sessions and cluster checks give correct results under them.
+/// The differences between ScyllaDB and Cassandra that the proxy imitates. The same assertions run
+/// on the proxy and on the real server.
 @Tag("cassandra")
+@Tag("scylladb")
 class ScyllaBehaviourTest {
 
   private static final String PEER = "as-scylla";
@@ -86,7 +92,7 @@ class ScyllaBehaviourTest {
   void everyKindOfReadFollowsShortAndEmptyPages() {
     BoundStatement read = queue();
     List<Long> all = LongStream.range(0, ROWS).boxed().toList();
-    long before = AsScylla.PROXY.emptyPages();
+    long before = AsScylla.PROXY == null ? -1 : AsScylla.PROXY.emptyPages();
     for (List<Row> rows : cql.all(Collections.nCopies(READS, read))) {
       assertEquals(all, positions(rows));
     }
@@ -97,7 +103,29 @@ class ScyllaBehaviourTest {
       assertEquals(all, positions(CqlSessions.execute(cql.session(), read)));
       assertNotNull(CqlSessions.execute(cql.session(), read).one());
     }
-    assertTrue(AsScylla.PROXY.emptyPages() > before);
+    assertTrue(AsScylla.PROXY == null || AsScylla.PROXY.emptyPages() > before);
+  }
+
+  @Test
+  @Tag("scylladb-only")
+  void page_afterManyTombstonesOrBytes_endsEarlyUnlessUnpaged() {
+    String partition = " WHERE kind = 'pages' AND bucket = 0";
+    PreparedStatement delete = cql.prepare("DELETE FROM registry" + partition + " AND id = ?");
+    PreparedStatement insert =
+        cql.prepare("UPDATE registry SET json = ?" + partition + " AND id = ?");
+    cql.write(
+        Mutations.joined(IntStream.range(0, 11_000).mapToObj(i -> delete.bind("a" + i)).toList()));
+    ByteBuffer large = ByteBuffer.allocate(100_000);
+    cql.write(IntStream.range(0, ROWS).mapToObj(i -> insert.bind(large, "b" + i)).toList());
+    BoundStatement read = cql.prepare("SELECT json FROM registry" + partition).bind();
+
+    AsyncResultSet first = cql.session().executeAsync(read).toCompletableFuture().join();
+    AsyncResultSet second = first.fetchNextPage().toCompletableFuture().join();
+    assertEquals(0, first.remaining());
+    assertTrue(second.remaining() > 0 && second.remaining() < ROWS);
+    assertEquals(ROWS, cql.all(List.of(read)).getFirst().size());
+    assertEquals(ROWS, cql.all(List.of(read.setPageSize(Cql.UNPAGED))).getFirst().size());
+    Emptying.truncate(cql, "registry");
   }
 
   /// Two pages could show the pin before a change and its requests after it.
@@ -132,7 +160,9 @@ class ScyllaBehaviourTest {
           SELECT * FROM system_views.settings                                         | does not exist
           """)
   void aStatementThatOnlyCassandraAcceptsIsRejected(String statement, String reason) {
-    assertNotNull(SharedKeyspace.cql().session().prepare(statement));
+    if (AsScylla.PROXY != null) {
+      assertNotNull(SharedKeyspace.cql().session().prepare(statement));
+    }
     assertRejected(reason, () -> cql.prepare(statement));
   }
 
@@ -176,17 +206,16 @@ class ScyllaBehaviourTest {
   }
 
   @Test
-  void theChecksRecognizeScyllaAndWarnOfPeriodicSyncs() {
+  void theChecksRecognizeScyllaAndItsCommitLog() {
     CqlConfig config = AsScylla.config(SharedKeyspace.config().keyspace());
-    assertEquals("ScyllaDB " + ScyllaProxy.VERSION, new Schema(config, _ -> {}).status().engine());
+    String engine = new Schema(config, _ -> {}).status().engine();
+    assertTrue(engine.startsWith("ScyllaDB 20"), engine);
     try (DriverCql own = CqlSessions.open(config, Observer.NONE)) {
       List<Checked> found =
           new ClusterChecks(own, Set.of(ClusterChecks.Risk.values()), Clock.systemUTC())
               .runWithUpkeep();
       assertFalse(ClusterChecks.hasFault(found), found.toString());
-      assertTrue(
-          found.stream().anyMatch(one -> one.found().contains("missing from lists")),
-          found.toString());
+      assertEquals(CommitLog.LOSES_PLAIN_WRITES, CommitLog.of(own.session()));
     }
   }
 }

@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
 /// It does not imitate shards, tablets or ScyllaDB's protocol extensions.
 public final class ScyllaProxy implements Closeable {
 
-  public static final String VERSION = "2026.1.0";
+  private static final String VERSION = "2026.1.4";
 
   private static final long SEED = 1;
 

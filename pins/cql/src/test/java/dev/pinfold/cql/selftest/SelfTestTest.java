@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.cassandra.Database;
 import dev.pinfold.cassandra.Ring;
 import dev.pinfold.cql.Configs;
 import dev.pinfold.cql.Emptying;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.Test;
 /// The self-test passes on a good cluster, fails on one that loses rows, and always cleans up.
 @Tag("cassandra")
 @Tag("contracts")
+@Tag("scylladb")
 class SelfTestTest {
 
   private final CqlConfig direct = Configs.of(Ring.scratch(), "unused");
@@ -40,7 +42,9 @@ class SelfTestTest {
   void passesWhenTheDatabaseBehavesLikeScylla() throws IOException {
     try (ScyllaProxy proxy = new ScyllaProxy(Ring.scratch().contactPoints().getFirst())) {
       CqlConfig config =
-          Configs.with(CqlConfig.of(List.of(proxy.contact()), "unused"), Configs.patient());
+          Database.SCYLLADB.isSelected()
+              ? direct
+              : Configs.with(CqlConfig.of(List.of(proxy.contact()), "unused"), Configs.patient());
       SelfTest test = new SelfTest(config, results::add, () -> {});
       assertTrue(test.run(null), () -> results.getLast().toString());
       assertTrue(results.getFirst().found().contains("ScyllaDB"), results::toString);

@@ -31,6 +31,7 @@ import org.junit.jupiter.api.Test;
 /// Against a real ring, some of whose nodes are killed or paused.
 @Tag("cassandra")
 @Tag("nodes")
+@Tag("scylladb")
 class DriverCqlInTroubleTest {
 
   private static final Ring RING = Ring.shared(3);

@@ -19,6 +19,7 @@ import dev.pinfold.cassandra.Ring;
 import dev.pinfold.cql.Configs;
 import dev.pinfold.cql.session.Observer.Operation;
 import dev.pinfold.cql.session.Observer.Outcome;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -32,6 +33,7 @@ import org.junit.jupiter.api.TestInstance;
 
 /// Against a real ring, all of whose nodes answer.
 @Tag("cassandra")
+@Tag("scylladb")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class DriverCqlTest {
 
@@ -83,10 +85,9 @@ class DriverCqlTest {
   void aStatementIsPreparedOnce() {
     List<CompletableFuture<PreparedStatement>> asked =
         IntStream.range(0, 8)
-            .mapToObj(
-                _ ->
-                    CompletableFuture.supplyAsync(
-                        () -> cql.prepare("SELECT name FROM items WHERE list = 1 AND id = 1")))
+            .mapToObj(_ ->
+                CompletableFuture.supplyAsync(
+                    () -> cql.prepare("SELECT name FROM items WHERE list = 1 AND id = 1")))
             .toList();
     PreparedStatement first = asked.getFirst().join();
     asked.forEach(one -> assertSame(first, one.join()));
@@ -167,7 +168,8 @@ class DriverCqlTest {
             Decision.Refused.class, cql.decide(cql.prepare(Items.CHANGE).bind("new", 7, 1, "old")));
     Row found = refused.found();
     assertNotNull(found);
-    assertFalse(found.getColumnDefinitions().contains("name"));
+    // Cassandra omits the column, and ScyllaDB returns null.
+    assertTrue(!found.getColumnDefinitions().contains("name") || found.isNull("name"));
   }
 
   @Test
@@ -200,11 +202,9 @@ class DriverCqlTest {
     PreparedStatement get = cql.prepare(Items.GET);
     Integer found =
         cql.decideAsync(cql.prepare(Items.MAKE).bind(10, 12, "a"))
-            .thenApply(
-                _ ->
-                    // Blocks: on a thread of the driver it would wait for itself.
-                    cql.all(IntStream.range(0, 10).mapToObj(id -> get.bind(10, id)).toList())
-                        .size())
+            .thenApply(_ ->
+                // Blocks: on a thread of the driver it would wait for itself.
+                cql.all(IntStream.range(0, 10).mapToObj(id -> get.bind(10, id)).toList()).size())
             .toCompletableFuture()
             .join();
     assertEquals(10, found);
@@ -217,9 +217,10 @@ class DriverCqlTest {
   @Test
   @Tag("nodes")
   void aFailureOfOneIsThatOfAll() {
-    String tooLong = "x".repeat(20 << 20);
+    ByteBuffer invalidText = ByteBuffer.wrap(new byte[] {-1});
     List<BoundStatement> statements =
-        List.of(put(11, 1, "a"), put(11, 2, tooLong), put(11, 3, "c"));
+        List.of(
+            put(11, 1, "a"), put(11, 2, "").setBytesUnsafe("name", invalidText), put(11, 3, "c"));
     ProblemException refused = assertThrows(ProblemException.class, () -> cql.write(statements));
     assertTrue(refused.problem().code().startsWith("store_"), refused.problem().code());
   }

@@ -33,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Against a node that shows a certificate, asks for one, and wants a password.
 @Tag("cassandra")
+@Tag("scylladb")
 @Tag("nodes")
 class SecureSessionTest {
 

@@ -20,13 +20,13 @@ import dev.pinfold.backup.Archive;
 import dev.pinfold.backup.Export;
 import dev.pinfold.backup.targets.DirectoryTarget;
 import dev.pinfold.cassandra.CommitLogSync;
+import dev.pinfold.cassandra.Database;
 import dev.pinfold.cassandra.Ring;
 import dev.pinfold.cassandra.RingNode;
 import dev.pinfold.cassandra.RingOptions;
 import dev.pinfold.systems.Ports;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -41,6 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// still export, replicate, back up and restore it. The node's tombstone limit is lowered, so that
 /// a few pins exceed it.
 @Tag("backups")
+@Tag("scylladb")
 class AgedKeyspaceBackupTest {
   private static final int FILES = 30;
   private static final int TOMBSTONES_MAX = 500;
@@ -70,14 +71,12 @@ class AgedKeyspaceBackupTest {
       }
       PinfoldCommand.run(with(keyspace, "cql", "apply")).orFail();
       RingNode node = ring.node(0);
-      Files.writeString(
-          node.directory().resolve("conf/cassandra.yaml"),
-          "tombstone_warn_threshold: %d%ntombstone_failure_threshold: %1$d%n"
-              .formatted(TOMBSTONES_MAX),
-          StandardOpenOption.APPEND);
+      node.limitTombstones(TOMBSTONES_MAX);
 
       checkAfter(Duration.ofDays(4), node, keyspace, first);
-      assertTrue(node.log().contains("Scanned over"), "no read has reached the tombstone limit");
+      if (Database.CASSANDRA.isSelected()) {
+        assertTrue(node.log().contains("Scanned over"), "no read has reached the tombstone limit");
+      }
       first.agent().kill();
       checkAfter(Duration.ofDays(11), node, keyspace, second);
     }

@@ -32,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Servers back up their keyspace on a schedule, and the backup commands restore it.
 @Tag("backups")
+@Tag("scylladb")
 class KeyspaceBackupTest {
 
   private static final String RUN = "backup_" + ProcessHandle.current().pid();

@@ -45,6 +45,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Two servers back up a keyspace under load, and one is killed. The clients' own ledger decides
 /// what a restore to a chosen second must contain.
 @Tag("backups")
+@Tag("scylladb")
 class KeyspacePointInTimeTest {
   private static final String RUN = "pitr_" + ProcessHandle.current().pid();
   private static final String PART = "writing a part of the keyspace backup";
@@ -107,23 +108,20 @@ class KeyspacePointInTimeTest {
         if (i % 5 == 4) {
           JsonNode token =
               life.created()
-                  .measure(
-                      () ->
-                          server
-                              .admin()
-                              .post("/v1/owners/" + name + "/tokens", "{}")
-                              .expect(201)
-                              .json());
+                  .measure(() ->
+                      server
+                          .admin()
+                          .post("/v1/owners/" + name + "/tokens", "{}")
+                          .expect(201)
+                          .json());
           tokens.put(token.path("token").asText(), life);
-          removals.add(
-              () ->
-                  life.removed()
-                      .measure(
-                          () ->
-                              server
-                                  .admin()
-                                  .delete("/v1/tokens/" + token.findPath("id").asText())
-                                  .expect(204)));
+          removals.add(() ->
+              life.removed()
+                  .measure(() ->
+                      server
+                          .admin()
+                          .delete("/v1/tokens/" + token.findPath("id").asText())
+                          .expect(204)));
         } else {
           requests.put(name + i, life);
           String body =

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// `pinfold load --store cql` is killed while it writes, and resumes.
 @Tag("cassandra")
 @Tag("kills")
+@Tag("scylladb")
 class KilledCqlLoadTest {
 
   private static final int PINS = 30_000;

@@ -7,6 +7,7 @@ import com.datastax.oss.driver.api.core.metadata.schema.TableMetadata;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.pinfold.cassandra.Database;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,6 +19,11 @@ import java.util.regex.Matcher;
 /// A keyspace as statements that make it again: its schema, and its rows with the times at which
 /// they were written and how long they had yet to live.
 public final class Keyspace {
+
+  /// The table options in Cassandra's description of a table that ScyllaDB does not accept.
+  private static final String CASSANDRA_OPTION =
+      "(additional_write_policy|allow_auto_snapshot|cdc|compression|memtable|extensions"
+          + "|incremental_backups|read_repair) = (\\{[^}]*}|\\S+) AND ";
 
   private static final JsonMapper JSON = new JsonMapper();
   private static final String NAME = "${keyspace}";
@@ -116,7 +122,8 @@ public final class Keyspace {
     for (String statement : statements) {
       String mine = statement.replace(NAME, keyspace);
       if (mine.startsWith("CREATE")) {
-        session.execute(mine);
+        session.execute(
+            Database.SCYLLADB.isSelected() ? mine.replaceAll(CASSANDRA_OPTION, "") : mine);
       } else {
         rows.add(session.executeAsync(mine));
       }

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Upgrades two servers of release 1.0.0 on one keyspace, while one of them is always serving.
 @Tag("cassandra")
 @Tag("backups")
+@Tag("scylladb")
 class KeyspaceUpgradeTest {
   private static final String KEYSPACE = "rolling";
   private static final String LOG = "keyspace-upgrade-";

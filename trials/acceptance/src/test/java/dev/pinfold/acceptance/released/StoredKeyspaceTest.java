@@ -22,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// What a release stored on Cassandra opens, has everything in it, and can be written to.
 @Tag("cassandra")
 @Tag("contracts")
+@Tag("scylladb")
 class StoredKeyspaceTest {
 
   private static final String NAME = "released";

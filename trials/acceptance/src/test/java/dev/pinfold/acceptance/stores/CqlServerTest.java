@@ -32,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// A server whose pins are on a real Cassandra: one line of its configuration is another, and
 /// nothing else is.
+@Tag("scylladb")
 class CqlServerTest {
 
   private static final JsonMapper JSON = new JsonMapper();

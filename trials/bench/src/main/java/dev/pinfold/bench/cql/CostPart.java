@@ -75,7 +75,7 @@ final class CostPart {
       }
     }
     figure("database CPU per pin", InTurn.median(own, Cost::micros), "us", null);
-    figure("statements per pin", InTurn.median(own, Cost::statements), "", Goal.atMost(16));
+    figure("statements per pin", InTurn.median(own, Cost::statements), "", Goal.atMost(12));
     figure("CPU of the busiest node / mean", InTurn.median(own, Cost::spread), "times", null);
     if (baseline != null) {
       figure("baseline: database CPU per pin", InTurn.median(other, Cost::micros), "us", null);
@@ -166,12 +166,11 @@ final class CostPart {
       first.verifyRunning();
       second.verifyRunning();
       report.note(keyspace + ": " + cost);
-      sent.forEach(
-          (labels, count) -> {
-            if (count >= LISTED_MIN) {
-              report.note("  " + Report.print(count) + " " + labels);
-            }
-          });
+      sent.forEach((labels, count) -> {
+        if (count >= LISTED_MIN) {
+          report.note("  " + Report.print(count) + " " + labels);
+        }
+      });
       return cost;
     }
   }

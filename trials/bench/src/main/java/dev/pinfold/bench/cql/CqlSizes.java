@@ -1,7 +1,6 @@
 package dev.pinfold.bench.cql;
 
 import com.datastax.oss.driver.api.core.CqlSession;
-import com.datastax.oss.driver.api.core.cql.Row;
 import dev.pinfold.cassandra.CommitLogSync;
 import dev.pinfold.cassandra.Ring;
 import dev.pinfold.cassandra.RingOptions;
@@ -31,7 +30,6 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 
 /// Measures the row sizes of each table and writes the file that `pinfold plan` uses for its
 /// estimates.
@@ -144,7 +142,7 @@ public final class CqlSizes {
       sample.fill(store, clock);
     }
     figures.put("measured", LocalDate.now(ZoneOffset.UTC).toString());
-    figures.put("engine", "Apache Cassandra " + version());
+    figures.put("engine", new Schema(config, _ -> {}).status().engine());
     sample.shape().forEach((name, value) -> figures.put("sample." + name, value));
     note("compacting");
     sizes.compact("system", "paxos");
@@ -218,12 +216,6 @@ public final class CqlSizes {
       session.execute("ALTER TABLE " + KEYSPACE + "." + table + " WITH gc_grace_seconds = 0");
     }
     Thread.sleep(2_000);
-  }
-
-  private String version() {
-    Row row =
-        Objects.requireNonNull(session.execute("SELECT release_version FROM system.local").one());
-    return Objects.requireNonNull(row.getString(0));
   }
 
   private static void note(String text) {

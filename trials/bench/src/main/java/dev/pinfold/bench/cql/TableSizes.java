@@ -70,6 +70,7 @@ record TableSizes(RingNode node, CqlSession session, Map<String, Double> ratios)
   List<String> tables(String keyspace) {
     return session.getMetadata().getKeyspace(keyspace).orElseThrow().getTables().keySet().stream()
         .map(CqlIdentifier::asInternal)
+        .filter(table -> !table.contains("$"))
         .toList();
   }
 

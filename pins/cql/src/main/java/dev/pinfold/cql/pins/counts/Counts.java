@@ -126,14 +126,13 @@ public final class Counts implements AutoCloseable {
     try {
       deltas
           .bySubject()
-          .forEach(
-              (subject, values) -> {
-                OwnCount count = count(subject);
-                count.add(number, values);
-                if (gathering.counts.add(count)) {
-                  count.awaitRound();
-                }
-              });
+          .forEach((subject, values) -> {
+            OwnCount count = count(subject);
+            count.add(number, values);
+            if (gathering.counts.add(count)) {
+              count.awaitRound();
+            }
+          });
       work.signal();
     } finally {
       lock.unlock();
@@ -422,7 +421,7 @@ public final class Counts implements AutoCloseable {
     } finally {
       lock.unlock();
     }
-    cql.write(Mutations.packed(cql, writes));
+    cql.writeDeferred(Mutations.packed(cql, writes));
   }
 
   private void finish(Round round) {

@@ -72,7 +72,7 @@ final class CheckedLists {
       }
     }
     if (!deletions.isEmpty()) {
-      chores.add(() -> cql.write(deletions));
+      chores.add(() -> cql.writeDeferred(deletions));
     }
     return checked;
   }

@@ -211,7 +211,7 @@ public final class PlacementIndex {
       }
     }
     if (!deletions.isEmpty()) {
-      background.add(() -> cql.write(deletions));
+      background.add(() -> cql.writeDeferred(deletions));
     }
   }
 
@@ -230,14 +230,13 @@ public final class PlacementIndex {
     }
     List<BoundStatement> reads = new ArrayList<>();
     List<String> peers = new ArrayList<>();
-    partitions.forEach(
-        (at, all) -> {
-          for (int from = 0; from < all.size(); from += BATCH) {
-            List<ByteBuffer> some = all.subList(from, Math.min(all.size(), from + BATCH));
-            reads.add(find.bind(at.peer(), Entries.PLACED, at.bucket(), at.bucket(), some));
-            peers.add(at.peer());
-          }
-        });
+    partitions.forEach((at, all) -> {
+      for (int from = 0; from < all.size(); from += BATCH) {
+        List<ByteBuffer> some = all.subList(from, Math.min(all.size(), from + BATCH));
+        reads.add(find.bind(at.peer(), Entries.PLACED, at.bucket(), at.bucket(), some));
+        peers.add(at.peer());
+      }
+    });
     List<List<Row>> answers = cql.all(reads);
     for (int i = 0; i < answers.size(); i++) {
       for (Row row : answers.get(i)) {

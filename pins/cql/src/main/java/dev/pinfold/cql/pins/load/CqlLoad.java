@@ -2,6 +2,7 @@ package dev.pinfold.cql.pins.load;
 
 import com.datastax.oss.driver.api.core.cql.BoundStatement;
 import com.datastax.oss.driver.api.core.cql.PreparedStatement;
+import com.datastax.oss.driver.api.core.metadata.Node;
 import dev.pinfold.base.Disk;
 import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
@@ -16,6 +17,7 @@ import dev.pinfold.cql.pins.lists.Lists;
 import dev.pinfold.cql.pins.lists.PlacementIndex;
 import dev.pinfold.cql.pins.load.LoadState.Stage;
 import dev.pinfold.cql.pins.stats.RangeSizes;
+import dev.pinfold.cql.session.RowCodec;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
 import dev.pinfold.pins.BulkLoad;
@@ -25,6 +27,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -94,6 +97,16 @@ public final class CqlLoad implements BulkLoad {
   /// @return null if the keyspace has pins and no unfinished load
   /// @throws ProblemException `load_unfinished`, `keyspace_in_use`, `directory_in_use`
   public static @Nullable CqlLoad open(LoadTarget target, LoadOptions options) {
+    Collection<Node> nodes = target.cql().session().getMetadata().getNodes().values();
+    if (options.sstables() != null
+        && nodes.stream().anyMatch(node -> node.getShardingInfo() != null)) {
+      throw new ProblemException(
+          Problem.of(
+              Problem.Kind.INVALID,
+              ErrorCodes.STORE_UNSUITABLE,
+              "--sstables needs Cassandra, because the files are written in its format and imported with its tools:"
+                  + " load without that option."));
+    }
     try {
       WorkDirectory work = new WorkDirectory(options.work());
       CqlLoad load = null;

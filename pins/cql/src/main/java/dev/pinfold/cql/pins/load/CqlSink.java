@@ -6,6 +6,7 @@ import com.datastax.oss.driver.api.core.cql.BatchableStatement;
 import com.datastax.oss.driver.api.core.cql.DefaultBatchType;
 import com.datastax.oss.driver.api.core.cql.Statement;
 import dev.pinfold.cql.session.Cql;
+import dev.pinfold.cql.session.RowCodec;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

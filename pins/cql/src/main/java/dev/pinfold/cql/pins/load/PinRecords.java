@@ -8,6 +8,7 @@ import dev.pinfold.cql.pins.rows.PageRows;
 import dev.pinfold.cql.pins.rows.PinRows;
 import dev.pinfold.cql.pins.rows.PinRows.RowKey;
 import dev.pinfold.cql.pins.rows.Stored;
+import dev.pinfold.cql.session.RowCodec;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinRequest;

@@ -3,6 +3,7 @@ package dev.pinfold.cql.pins.load;
 import com.datastax.oss.driver.api.core.cql.BoundStatement;
 import com.datastax.oss.driver.api.core.data.ByteUtils;
 import dev.pinfold.base.sort.ExternalSorter;
+import dev.pinfold.cql.session.RowCodec;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;

@@ -9,6 +9,7 @@ import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.cql.session.Cql;
+import dev.pinfold.cql.session.RowCodec;
 import java.util.List;
 import java.util.stream.Collectors;
 

@@ -6,6 +6,7 @@ import com.datastax.oss.driver.api.core.data.ByteUtils;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.cql.session.Cql;
 import dev.pinfold.cql.session.RangeReader;
+import dev.pinfold.cql.session.Tokens;
 import dev.pinfold.model.Cid;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

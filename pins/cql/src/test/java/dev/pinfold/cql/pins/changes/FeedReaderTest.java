@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Test;
 
 /// Tests how much of a long segment the reader requests from the database.
 @Tag("cassandra")
+@Tag("scylladb")
 @Tag("contracts")
 class FeedReaderTest {
   private static final int CHANGES = 1_000;

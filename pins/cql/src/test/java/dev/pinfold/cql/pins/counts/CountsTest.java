@@ -40,6 +40,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Counts by several writers that die and recover each other, on a real node.
 @Tag("cassandra")
+@Tag("scylladb")
 @Tag("contracts")
 class CountsTest {
 
@@ -120,12 +121,11 @@ class CountsTest {
       var _ =
           counts
               .flushed()
-              .whenComplete(
-                  (_, failure) -> {
-                    if (failure == null) {
-                      settle(number);
-                    }
-                  });
+              .whenComplete((_, failure) -> {
+                if (failure == null) {
+                  settle(number);
+                }
+              });
     }
 
     void die() {
@@ -248,13 +248,12 @@ class CountsTest {
     for (Pin pin : pins.values()) {
       CountDeltas.of(null, pin)
           .bySubject()
-          .forEach(
-              (subject, values) -> {
-                long[] sums = truth.get(subject);
-                for (int i = 0; i < values.length; i++) {
-                  sums[i] += values[i];
-                }
-              });
+          .forEach((subject, values) -> {
+            long[] sums = truth.get(subject);
+            for (int i = 0; i < values.length; i++) {
+              sums[i] += values[i];
+            }
+          });
     }
     return truth;
   }

@@ -50,6 +50,7 @@ import org.junit.jupiter.api.Test;
 
 /// What lists make of entries that are true, not true any more, or not yet.
 @Tag("cassandra")
+@Tag("scylladb")
 @Tag("contracts")
 class ListsTest {
 

@@ -49,6 +49,7 @@ import org.junit.jupiter.api.Test;
 
 /// Lists of slices on a real node, without what their entries mean.
 @Tag("cassandra")
+@Tag("scylladb")
 @Tag("contracts")
 class SlicedListTest {
 
@@ -524,11 +525,10 @@ class SlicedListTest {
         Entry to = i % 2 == 0 ? second : first;
         Entry from = i % 2 == 0 ? first : second;
         Future<?> moved =
-            mover.submit(
-                () -> {
-                  put(lists, to);
-                  delete(lists, from);
-                });
+            mover.submit(() -> {
+              put(lists, to);
+              delete(lists, from);
+            });
         assertFalse(all(lists, both, Place.FIRST, Place.END, 10, 1).isEmpty(), "move " + i);
         moved.get();
       }
@@ -560,12 +560,11 @@ class SlicedListTest {
       Collections.shuffle(delivered, random);
       cql.write(delivered);
       Set<Entry> expected = new HashSet<>();
-      model.forEach(
-          (entry, there) -> {
-            if (there) {
-              expected.add(entry);
-            }
-          });
+      model.forEach((entry, there) -> {
+        if (there) {
+          expected.add(entry);
+        }
+      });
       assertEquals(sorted(expected, true), all(wide, list, 3, 1), "seed " + seed);
     }
   }
@@ -740,11 +739,10 @@ class SlicedListTest {
     delete(lists, gone);
     assertEquals(4, rows(list).size());
     settled.set(number + SliceDirectory.FRESH_MICROS + 1);
-    await(
-        () -> {
-          assertEquals(List.of(stays), all(lists, list, 5, 1));
-          return rows(list).size() == 2;
-        });
+    await(() -> {
+      assertEquals(List.of(stays), all(lists, list, 5, 1));
+      return rows(list).size() == 2;
+    });
     number += SliceDirectory.FRESH_MICROS;
     put(lists, gone);
     assertEquals(List.of(gone, stays), all(lists, list, 5, 1));
@@ -815,34 +813,33 @@ class SlicedListTest {
       for (int t = 0; t < 3; t++) {
         int writer = t;
         writers.add(
-            threads.submit(
-                () -> {
-                  Random random = new Random(writer);
-                  SlicedList by = nodes[writer];
-                  for (int i = 0; i < 300; i++) {
-                    long own;
-                    synchronized (open) {
-                      own = numbers.addAndGet(1 + random.nextInt(4_000_000));
-                      open.add(own);
-                    }
-                    Entry entry =
-                        pending(lane, NOW + ((long) random.nextInt(3) << 18), writer * 1_000 + i);
-                    List<Statement<?>> statements = new ArrayList<>();
-                    Slice slice = by.put(entry, own, statements);
-                    cql.write(statements);
-                    by.written(entry.list(), slice, own);
-                    there.put(writer * 1_000 + i, entry);
-                    List<Entry> seen = all(nodes[random.nextInt(3)], lane, 100, 2);
-                    assertTrue(seen.contains(entry), "lost");
-                    there.remove(writer * 1_000 + i);
-                    cql.write(List.of(by.deletion(entry, own)));
-                    synchronized (open) {
-                      open.remove(own);
-                      settled.set(open.isEmpty() ? numbers.get() : open.first());
-                    }
-                  }
-                  return null;
-                }));
+            threads.submit(() -> {
+              Random random = new Random(writer);
+              SlicedList by = nodes[writer];
+              for (int i = 0; i < 300; i++) {
+                long own;
+                synchronized (open) {
+                  own = numbers.addAndGet(1 + random.nextInt(4_000_000));
+                  open.add(own);
+                }
+                Entry entry =
+                    pending(lane, NOW + ((long) random.nextInt(3) << 18), writer * 1_000 + i);
+                List<Statement<?>> statements = new ArrayList<>();
+                Slice slice = by.put(entry, own, statements);
+                cql.write(statements);
+                by.written(entry.list(), slice, own);
+                there.put(writer * 1_000 + i, entry);
+                List<Entry> seen = all(nodes[random.nextInt(3)], lane, 100, 2);
+                assertTrue(seen.contains(entry), "lost");
+                there.remove(writer * 1_000 + i);
+                cql.write(List.of(by.deletion(entry, own)));
+                synchronized (open) {
+                  open.remove(own);
+                  settled.set(open.isEmpty() ? numbers.get() : open.first());
+                }
+              }
+              return null;
+            }));
       }
       for (Future<?> writer : writers) {
         writer.get();
@@ -857,11 +854,10 @@ class SlicedListTest {
       left.add(lists.deletion(hint, after));
     }
     cql.write(left);
-    await(
-        () -> {
-          assertEquals(List.of(), all(lists, lane, 100, 1_000));
-          return slices(lane).isEmpty();
-        });
+    await(() -> {
+      assertEquals(List.of(), all(lists, lane, 100, 1_000));
+      return slices(lane).isEmpty();
+    });
   }
 
   // ---- tombstones
@@ -897,10 +893,9 @@ class SlicedListTest {
     assertTrue(slices(lane).size() > 10, "it was cut");
     assertEquals(List.of(left), all(by, lane, 32, 1), "while nothing is settled");
     settled.set(number + 10 * SliceDirectory.FRESH_MICROS);
-    await(
-        () -> {
-          assertEquals(List.of(left), all(by, lane, 32, 1));
-          return slices(lane).size() == 1;
-        });
+    await(() -> {
+      assertEquals(List.of(left), all(by, lane, 32, 1));
+      return slices(lane).size() == 1;
+    });
   }
 }

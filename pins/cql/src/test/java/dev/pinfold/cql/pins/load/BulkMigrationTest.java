@@ -37,6 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// A migration to an empty keyspace makes its first copy with a bulk load.
 @Tag("cassandra")
+@Tag("scylladb")
 @Tag("contracts")
 class BulkMigrationTest {
 

@@ -10,9 +10,11 @@ import static dev.pinfold.cql.pins.load.LoadFixture.stepToEnd;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.datastax.oss.driver.api.core.cql.Row;
+import dev.pinfold.base.ProblemException;
 import dev.pinfold.cassandra.Ring;
 import dev.pinfold.cql.pins.CqlPinStore;
 import dev.pinfold.cql.pins.stats.SlotRange;
@@ -42,6 +44,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// The bulk load over CQL.
 @Tag("cassandra")
+@Tag("scylladb")
 @Tag("contracts")
 class CqlLoadTest {
 
@@ -57,6 +60,18 @@ class CqlLoadTest {
   private CqlPinStore toLoad(String work, String source) {
     return keyspace.openToLoad(
         keyspace.cql(), new LoadOptions(directory.resolve(work), source, null));
+  }
+
+  @Test
+  @Tag("scylladb-only")
+  void bulkLoad_asSsTablesOnScyllaDb_isRejected() {
+    LoadOptions.SsTables files = new LoadOptions.SsTables(directory, directory, "java");
+    LoadOptions options = new LoadOptions(directory.resolve("work"), "input", files);
+    try (CqlPinStore store = keyspace.openToLoad(keyspace.cql(), options)) {
+      assertEquals(
+          "store_unsuitable",
+          assertThrows(ProblemException.class, store::bulkLoad).problem().code());
+    }
   }
 
   @Test

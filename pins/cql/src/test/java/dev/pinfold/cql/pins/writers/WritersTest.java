@@ -29,6 +29,7 @@ import org.junit.jupiter.api.Test;
 
 /// Numbers of writers, on a real node; the monotonic clock is set by hand.
 @Tag("cassandra")
+@Tag("scylladb")
 class WritersTest {
 
   private static final Cql shared = SharedKeyspace.cql();

@@ -1,12 +1,10 @@
-package dev.pinfold.cql.pins.load;
+package dev.pinfold.cql.session;
 
 import com.datastax.oss.driver.api.core.cql.BoundStatement;
 import com.datastax.oss.driver.api.core.cql.BoundStatementBuilder;
 import com.datastax.oss.driver.api.core.cql.PreparedStatement;
 import com.datastax.oss.driver.api.core.metadata.schema.TableMetadata;
 import com.datastax.oss.protocol.internal.ProtocolConstants;
-import dev.pinfold.cql.pins.rows.Tokens;
-import dev.pinfold.cql.session.Cql;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,7 +12,7 @@ import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 
-/// Encodes the store's own write statements for the sorters and sinks of a load.
+/// Encodes the store's own write statements for a bulk load and the write journal.
 ///
 /// ```
 /// partition  statement:1 token:8 key      sorts as the partitions of an SSTable do
@@ -23,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// ```
 ///
 /// `SsTableWriter` decodes the same rows. Thread-safe.
-final class RowCodec {
+public final class RowCodec {
 
   private static final int UNSET = 0;
   private static final int NULL = 1;
@@ -34,23 +32,23 @@ final class RowCodec {
   private final List<PreparedStatement> statements = new CopyOnWriteArrayList<>();
 
   /// @param known the result of [#statements] in an earlier attempt
-  RowCodec(Cql cql, List<String> known) {
+  public RowCodec(Cql cql, List<String> known) {
     this.cql = cql;
     known.forEach(text -> statements.add(cql.prepare(text)));
   }
 
   /// Returns the statements used so far, by number.
-  List<String> statements() {
+  public List<String> statements() {
     return statements.stream().map(PreparedStatement::getQuery).toList();
   }
 
   /// Returns the statement of an encoded partition or row.
-  PreparedStatement statement(byte[] encoded) {
+  public PreparedStatement statement(byte[] encoded) {
     return statements.get(encoded[0]);
   }
 
   /// Returns the table that a statement writes to.
-  TableMetadata table(PreparedStatement statement) {
+  public TableMetadata table(PreparedStatement statement) {
     var column = statement.getVariableDefinitions().get(0);
     return cql.session()
         .getMetadata()
@@ -71,7 +69,7 @@ final class RowCodec {
     return statements.indexOf(statement);
   }
 
-  byte[] partition(BoundStatement row) {
+  public byte[] partition(BoundStatement row) {
     ByteBuffer key = Objects.requireNonNull(row.getRoutingKey());
     return ByteBuffer.allocate(1 + Long.BYTES + key.remaining())
         .put(number(row))
@@ -80,7 +78,7 @@ final class RowCodec {
         .array();
   }
 
-  byte[] encode(List<BoundStatement> rows) {
+  public byte[] encode(List<BoundStatement> rows) {
     int size = 0;
     for (BoundStatement row : rows) {
       size++;
@@ -113,12 +111,12 @@ final class RowCodec {
   }
 
   /// Decodes rows to execute them.
-  List<BoundStatement> decode(byte[] rows) {
+  public List<BoundStatement> decode(byte[] rows) {
     return decode(rows, false);
   }
 
   /// Decodes rows to read their values. Unset values are null, as in the result of a query.
-  List<BoundStatement> values(byte[] rows) {
+  public List<BoundStatement> values(byte[] rows) {
     return decode(rows, true);
   }
 

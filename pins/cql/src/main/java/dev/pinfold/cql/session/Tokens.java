@@ -1,4 +1,4 @@
-package dev.pinfold.cql.pins.rows;
+package dev.pinfold.cql.session;
 
 import com.datastax.oss.driver.internal.core.metadata.token.Murmur3Token;
 import com.datastax.oss.driver.internal.core.metadata.token.Murmur3TokenFactory;

@@ -1,9 +1,7 @@
-package dev.pinfold.cql.pins;
+package dev.pinfold.cql.session;
 
 import com.datastax.oss.driver.api.core.cql.Statement;
 import dev.pinfold.base.ProblemException;
-import dev.pinfold.cql.session.Cql;
-import dev.pinfold.cql.session.Decision;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -11,7 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
 /// The outcome of a conditional statement, or the reason why the statement was not sent.
-sealed interface Decided {
+public sealed interface Decided {
 
   record Was(Decision decision) implements Decided {}
 
@@ -23,11 +21,10 @@ sealed interface Decided {
     for (Statement<?> statement : statements) {
       CompletableFuture<Decided> decided =
           cql.decideAsync(statement)
-              .<Decided>handle(
-                  (decision, error) ->
-                      decision != null
-                          ? new Was(decision)
-                          : new Unsent(problem(Objects.requireNonNull(error))))
+              .<Decided>handle((decision, error) ->
+                  decision != null
+                      ? new Was(decision)
+                      : new Unsent(problem(Objects.requireNonNull(error))))
               .toCompletableFuture();
       futures.add(decided);
     }

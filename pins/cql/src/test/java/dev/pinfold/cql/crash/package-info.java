@@ -1,0 +1,4 @@
+@NullMarked
+package dev.pinfold.cql.crash;
+
+import org.jspecify.annotations.NullMarked;
