@@ -114,7 +114,10 @@ class AgedKeyspaceTest {
         node.setClockAhead(Duration.ofDays(days));
         node.start();
         try (CqlPinStore _ = open(config, days)) {
-          assertAborted("pins");
+          // Only Cassandra counts the expired cells.
+          if (Database.CASSANDRA.isSelected()) {
+            assertAborted("pins");
+          }
           if (days == 4) {
             long uncounted = store.usage().totalBytes();
             KilledTest.bury(writers, skippedNanos);

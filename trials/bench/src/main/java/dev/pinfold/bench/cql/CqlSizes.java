@@ -1,5 +1,6 @@
 package dev.pinfold.bench.cql;
 
+import dev.pinfold.cassandra.Database;
 import com.datastax.oss.driver.api.core.CqlSession;
 import dev.pinfold.cassandra.CommitLogSync;
 import dev.pinfold.cassandra.Ring;
@@ -64,7 +65,8 @@ public final class CqlSizes {
     Path work = Files.createTempDirectory("sizes");
     RingOptions options =
         RingOptions.defaults()
-            .withCommitLogSync(CommitLogSync.PERIODIC)
+            // A periodic log would add ScyllaDB's journal to the registry.
+.withCommitLogSync(Database.SCYLLADB.isSelected() ? CommitLogSync.BATCH : CommitLogSync.PERIODIC)
             .withHeapMegabytes(1_024)
             .withOptimizingCompiler();
     try (Ring ring = Ring.start(1, work, options)) {

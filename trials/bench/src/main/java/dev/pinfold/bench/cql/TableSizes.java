@@ -1,5 +1,6 @@
 package dev.pinfold.bench.cql;
 
+import dev.pinfold.cassandra.Database;
 import com.datastax.oss.driver.api.core.CqlIdentifier;
 import com.datastax.oss.driver.api.core.CqlSession;
 import com.datastax.oss.driver.api.core.cql.AsyncResultSet;
@@ -49,7 +50,14 @@ record TableSizes(RingNode node, CqlSession session, Map<String, Double> ratios)
   /// @param tables of the keyspace; none for all
   void compact(String keyspace, String... tables) throws IOException, InterruptedException {
     node.nodetool(words("flush", keyspace, tables));
-    node.nodetool(words("compact", keyspace, tables));
+ // A tombstone is purged only after its second has passed.
+ Thread.sleep(2_000);
+    String[] compact = words("compact", keyspace, tables);
+    // Otherwise ScyllaDB keeps the tombstones that are newer than its oldest commit log segment.
+    node.nodetool(
+        Database.SCYLLADB.isSelected()
+            ? Stream.concat(Stream.of(compact), Stream.of("--consider-only-existing-data=true")).toArray(String[]::new)
+            : compact);
     String stats = node.nodetool("tablestats", keyspace);
     String table = "";
     for (String line : stats.lines().toList()) {
