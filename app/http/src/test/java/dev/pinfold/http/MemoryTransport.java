@@ -38,6 +38,7 @@ public final class MemoryTransport implements Transport {
   private final Map<String, String> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
   private final ByteArrayOutputStream sent = new ByteArrayOutputStream();
   private int status;
+  private boolean failsResponse;
   private boolean ended;
   private boolean aborted;
   private @Nullable String trailer;
@@ -69,6 +70,12 @@ public final class MemoryTransport implements Transport {
 
   public MemoryTransport finish() {
     body.add(new End());
+    return this;
+  }
+
+  /// Makes the response fail before its first byte, as after a reset of the connection.
+  public synchronized MemoryTransport failResponse() {
+    failsResponse = true;
     return this;
   }
 
@@ -236,6 +243,10 @@ public final class MemoryTransport implements Transport {
   }
 
   private void begin(int answered) {
+    if (failsResponse) {
+      throw new ProblemException(
+          Problem.of(Problem.Kind.CANCELLED, CLIENT_GONE, "The client has gone."));
+    }
     if (status != 0) {
       throw new IllegalStateException("answered twice");
     }

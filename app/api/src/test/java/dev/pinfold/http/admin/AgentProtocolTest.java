@@ -311,6 +311,18 @@ class AgentProtocolTest {
   }
 
   @Test
+  void work_responseFails_isHandedOutAgainAtOnce() throws InterruptedException {
+    server.beat("p1", "s1");
+    pin(CID, "{}");
+    server
+        .start(new MemoryTransport("GET", "/v1/peers/p1/work?wait_ms=0").finish().failResponse())
+        .join();
+
+    assertEquals(1, work().size());
+    assertEquals(0, work().size());
+  }
+
+  @Test
   void refusesABatchWithALineThatIsNone() {
     server.beat("p1", "s1");
     Answer answer =

@@ -324,6 +324,12 @@ public final class PeerWork {
     }
   }
 
+  /// Makes the work of a peer's latest request due again, because that request has failed.
+  public void cancelWork(String peer) {
+    leases.cancelTurn(peer);
+    queues.computeIfAbsent(peer, this::fairQueue).rereadHead();
+  }
+
   /// Returns the gates that all work for a peer has to pass, in order.
   private WorkGates gates(String peer, Instant now) {
     return new WorkGates(

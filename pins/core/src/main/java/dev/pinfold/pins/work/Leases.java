@@ -24,7 +24,7 @@ public final class Leases {
   private final Duration length;
   private final Map<String, PeerLeases> peers = new HashMap<>();
 
-  private record Lease(long epoch, WorkGroup group, Instant until) {}
+  private record Lease(long epoch, WorkGroup group, long turn, Instant until) {}
 
   private static final class PeerLeases {
     private String session = "";
@@ -92,6 +92,16 @@ public final class Leases {
     return ++of(peer).turn;
   }
 
+  /// Ends the leases of a peer's latest request for work, whose response has failed.
+  public synchronized void cancelTurn(String peer) {
+    PeerLeases held = of(peer);
+    held.leases.entrySet().stream()
+        .filter(lease -> lease.getValue().turn() == held.turn)
+        .map(Map.Entry::getKey)
+        .toList()
+        .forEach(held::remove);
+  }
+
   public synchronized boolean isCurrent(String peer, long turn) {
     return of(peer).turn == turn;
   }
@@ -152,7 +162,7 @@ public final class Leases {
         && !lease.until().isBefore(now)) {
       return false;
     }
-    held.put(pin.cid(), new Lease(placement.epoch(), group, now.plus(length)));
+    held.put(pin.cid(), new Lease(placement.epoch(), group, turn, now.plus(length)));
     return true;
   }
 
@@ -160,7 +170,7 @@ public final class Leases {
   public synchronized void prolong(String peer, Cid cid, Instant now) {
     Lease lease = find(peer, cid);
     if (lease != null) {
-      of(peer).put(cid, new Lease(lease.epoch(), lease.group(), now.plus(length)));
+      of(peer).put(cid, new Lease(lease.epoch(), lease.group(), lease.turn(), now.plus(length)));
     }
   }
 

@@ -284,6 +284,16 @@ public final class AgentResource {
     int max = (int) parameters.number("max", WORK, 1, PeerWork.WORK_MAX);
     Duration wait = Duration.ofMillis(parameters.number("wait_ms", 0, 0, WAIT_MILLIS_MAX));
     String peer = agentOf(exchange);
+    try {
+      sendWork(exchange, peer, max, perGroup, wait);
+    } catch (RuntimeException e) {
+      // The items would otherwise wait for their leases to expire.
+      work.cancelWork(peer);
+      throw e;
+    }
+  }
+
+  private void sendWork(Exchange exchange, String peer, int max, int perGroup, Duration wait) {
     List<Pin> pins;
     exchange.waits();
     try {
