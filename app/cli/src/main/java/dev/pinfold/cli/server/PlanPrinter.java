@@ -20,8 +20,8 @@ final class PlanPrinter {
 
   private static final List<String> BASIS =
       List.of(
-          "Row sizes were measured on Cassandra, whose file format ScyllaDB reads. For ScyllaDB, sizes",
-          "and warning thresholds (10 MB or 100,000 rows per partition) are based on its documentation.",
+          "Each row size is the larger of those measured on Cassandra and ScyllaDB. ScyllaDB's warning",
+          "thresholds (10 MB or 100,000 rows per partition) are based on its documentation.",
           "Node write and streaming rates, and 1,000 changes/s per server, are assumptions: measure",
           "your own. Statements are counted from the code, and Paxos counts as three rows per replica.",
           "Cores are extrapolated from a benchmark of four servers on a slow machine.",

@@ -20,6 +20,14 @@ final class Rights {
     this.config = config;
   }
 
+  /// Explains a denied statement with the missing permissions, if the store needs any of them.
+  ProblemException explained(ProblemException failure) {
+    Checked checked = failure.problem().code().equals(ErrorCodes.STORE_DENIED) ? ofTables() : null;
+    return checked == null || checked.advice().isEmpty()
+        ? failure
+        : new ProblemException(failure.problem().with("advice", checked.advice()), failure);
+  }
+
   /// Whether the user may read and write the tables.
   Checked ofTables() {
     String subject = "rights";

@@ -57,7 +57,11 @@ public final class Schema {
   /// The current state.
   public SchemaStatus status() {
     try (CqlSession session = CqlSessions.administration(config)) {
-      return SchemaStatus.read(session, config.keyspace());
+      try {
+        return SchemaStatus.read(session, config.keyspace());
+      } catch (ProblemException e) {
+        throw new Rights(session, config).explained(e);
+      }
     }
   }
 

@@ -12,7 +12,10 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /// The status of a keyspace.
@@ -48,9 +51,8 @@ public record SchemaStatus(
 
   /// The size of a table.
   ///
-  /// @param partitions as ScyllaDB estimates them; null on Cassandra, whose estimates are far off
-  ///   for few or large ones
-  /// @param bytes on Cassandra, on the disks of all nodes; on ScyllaDB, estimated for one replica
+  /// @param partitions as ScyllaDB estimates them without tablets; otherwise null
+  /// @param bytes on the disks of all nodes; on ScyllaDB without tablets, estimated for one replica
   public record TableSize(String table, @Nullable Long partitions, long bytes) {
     TableSize plus(TableSize other) {
       Long both =
@@ -80,27 +82,53 @@ public record SchemaStatus(
         scope == null ? null : scope.text(),
         Agreement.holds(session),
         situation.engine().toString(),
-        sizes(session, situation.engine().product(), keyspace),
+        sizes(session, situation.engine(), keyspace),
         List.of());
   }
 
-  private static List<TableSize> sizes(
-      CqlSession session, Engine.Product product, String keyspace) {
+  private static List<TableSize> sizes(CqlSession session, Engine engine, String keyspace) {
     Map<String, TableSize> sizes = new TreeMap<>();
     try {
+      if (engine.prefersTablets()
+          && !KeyspaceState.tablets(session, keyspace, "last_token").isEmpty()) {
+        return sizesOfTablets(session, keyspace);
+      }
       for (Node node : Situation.local(session)) {
-        for (TableSize size : sizes(session, node, product, keyspace)) {
+        for (TableSize size : sizes(session, node, engine.product(), keyspace)) {
           sizes.merge(size.table(), size, TableSize::plus);
         }
       }
     } catch (ProblemException e) {
-      if (!e.problem().code().equals(ErrorCodes.STORE_DENIED)) {
+      if (!Set.of(ErrorCodes.STORE_DENIED, ErrorCodes.STORE_STATEMENT_REFUSED)
+          .contains(e.problem().code())) {
         throw e;
       }
-      // The checks report the missing permission.
+      // The user may not read the sizes, or this version lacks their table.
       return List.of();
     }
     return List.copyOf(sizes.values());
+  }
+
+  /// `system.size_estimates` repeats the size of a tablet for each token range that it overlaps.
+  private static List<TableSize> sizesOfTablets(CqlSession session, String keyspace) {
+    List<TableSize> sizes = new ArrayList<>();
+    String tables = "SELECT table_name, id FROM system_schema.tables WHERE keyspace_name = ?";
+    for (Row table : CqlSessions.execute(session, SimpleStatement.newInstance(tables, keyspace))) {
+      String name = String.valueOf(table.getString(0));
+      // Each table has an internal companion, TABLE$paxos.
+      if (!name.contains("$")) {
+        String tablets =
+            "SELECT replicas FROM system.tablet_sizes WHERE table_id = " + table.getUuid(1);
+        long bytes =
+            CqlSessions.execute(session, tablets).all().stream()
+                .flatMap(row ->
+                    Objects.requireNonNull(row.getMap(0, UUID.class, Long.class)).values().stream())
+                .mapToLong(Long::longValue)
+                .sum();
+        sizes.add(new TableSize(name, null, bytes));
+      }
+    }
+    return sizes;
   }
 
   private static List<TableSize> sizes(
@@ -117,8 +145,7 @@ public record SchemaStatus(
         };
     for (Row row : CqlSessions.execute(session, SimpleStatement.newInstance(query).setNode(node))) {
       String table = String.valueOf(row.getString("table_name"));
-      // With tablets, ScyllaDB keeps an internal table TABLE$paxos beside each of ours.
-      if (keyspace.equals(row.getString("keyspace_name")) && !table.contains("$")) {
+      if (keyspace.equals(row.getString("keyspace_name"))) {
         sizes.add(
             switch (product) {
               case CASSANDRA -> new TableSize(table, null, row.getLong("mebibytes") << 20);

@@ -75,6 +75,9 @@ class RightsTest {
         ProblemException denied =
             assertThrows(ProblemException.class, () -> new Schema(app, _ -> {}).status());
         assertEquals("store_denied", denied.problem().code());
+        assertTrue(
+            denied.getMessage().contains("GRANT SELECT ON KEYSPACE rights TO app"),
+            denied::getMessage);
         List<Checked> found = worse(app);
         assertEquals(List.of("rights"), found.stream().map(Checked::subject).toList());
         assertEquals(Verdict.FAULT, found.getFirst().verdict());

@@ -123,7 +123,9 @@ public final class Keyspace {
       String mine = statement.replace(NAME, keyspace);
       if (mine.startsWith("CREATE")) {
         session.execute(
-            Database.SCYLLADB.isSelected() ? mine.replaceAll(CASSANDRA_OPTION, "").replace("'99p'", "'99PERCENTILE'") : mine);
+            Database.SCYLLADB.isSelected()
+                ? mine.replaceAll(CASSANDRA_OPTION, "").replace("'99p'", "'99PERCENTILE'")
+                : mine);
       } else {
         rows.add(session.executeAsync(mine));
       }

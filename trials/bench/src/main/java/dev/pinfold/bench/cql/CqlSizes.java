@@ -1,8 +1,8 @@
 package dev.pinfold.bench.cql;
 
-import dev.pinfold.cassandra.Database;
 import com.datastax.oss.driver.api.core.CqlSession;
 import dev.pinfold.cassandra.CommitLogSync;
+import dev.pinfold.cassandra.Database;
 import dev.pinfold.cassandra.Ring;
 import dev.pinfold.cassandra.RingOptions;
 import dev.pinfold.cql.pins.CqlPinStore;
@@ -66,7 +66,8 @@ public final class CqlSizes {
     RingOptions options =
         RingOptions.defaults()
             // A periodic log would add ScyllaDB's journal to the registry.
-.withCommitLogSync(Database.SCYLLADB.isSelected() ? CommitLogSync.BATCH : CommitLogSync.PERIODIC)
+            .withCommitLogSync(
+                Database.SCYLLADB.isSelected() ? CommitLogSync.BATCH : CommitLogSync.PERIODIC)
             .withHeapMegabytes(1_024)
             .withOptimizingCompiler();
     try (Ring ring = Ring.start(1, work, options)) {
@@ -144,7 +145,7 @@ public final class CqlSizes {
       sample.fill(store, clock);
     }
     figures.put("measured", LocalDate.now(ZoneOffset.UTC).toString());
-    figures.put("engine", new Schema(config, _ -> {}).status().engine());
+    figures.put("engine", new Schema(config, _ -> {}).status().engine().split("-", 2)[0]);
     sample.shape().forEach((name, value) -> figures.put("sample." + name, value));
     note("compacting");
     sizes.compact("system", "paxos");

@@ -1,12 +1,12 @@
 package dev.pinfold.bench.cql;
 
-import dev.pinfold.cassandra.Database;
 import com.datastax.oss.driver.api.core.CqlIdentifier;
 import com.datastax.oss.driver.api.core.CqlSession;
 import com.datastax.oss.driver.api.core.cql.AsyncResultSet;
 import com.datastax.oss.driver.api.core.cql.PreparedStatement;
 import com.datastax.oss.driver.api.core.cql.Row;
 import com.datastax.oss.driver.api.core.cql.SimpleStatement;
+import dev.pinfold.cassandra.Database;
 import dev.pinfold.cassandra.RingNode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -50,13 +50,14 @@ record TableSizes(RingNode node, CqlSession session, Map<String, Double> ratios)
   /// @param tables of the keyspace; none for all
   void compact(String keyspace, String... tables) throws IOException, InterruptedException {
     node.nodetool(words("flush", keyspace, tables));
- // A tombstone is purged only after its second has passed.
- Thread.sleep(2_000);
+    // A tombstone is purged only after its second has passed.
+    Thread.sleep(2_000);
     String[] compact = words("compact", keyspace, tables);
     // Otherwise ScyllaDB keeps the tombstones that are newer than its oldest commit log segment.
     node.nodetool(
         Database.SCYLLADB.isSelected()
-            ? Stream.concat(Stream.of(compact), Stream.of("--consider-only-existing-data=true")).toArray(String[]::new)
+            ? Stream.concat(Stream.of(compact), Stream.of("--consider-only-existing-data=true"))
+                .toArray(String[]::new)
             : compact);
     String stats = node.nodetool("tablestats", keyspace);
     String table = "";
@@ -135,7 +136,7 @@ record TableSizes(RingNode node, CqlSession session, Map<String, Double> ratios)
           .filter(file -> mine.matcher(directory.relativize(file).toString()).matches())
           .filter(file -> file.getFileName().toString().endsWith(".db"))
           // As large for ten rows as for a million.
-          .filter(file -> !file.getFileName().toString().endsWith("-Statistics.db"))
+          .filter(file -> !file.getFileName().toString().matches(".*-(Statistics|Scylla)\\.db"))
           .filter(Files::isRegularFile)
           .toList();
     } catch (UncheckedIOException e) {
