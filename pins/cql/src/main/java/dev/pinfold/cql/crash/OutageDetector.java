@@ -17,7 +17,7 @@ final class OutageDetector {
 
   /// @param epoch increases whenever a recovery becomes due
   /// @param needsRecovery whether lost nodes are about to serve reads again
-  /// @param since the start of the outage, or null if there is none
+  /// @param since the start of the outage, or null without one
   record State(long epoch, boolean needsRecovery, @Nullable Instant since) {}
 
   private final LocalNodes nodes;

@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
 final class WriteJournal {
   private static final Duration SEGMENT_TIME = Duration.ofSeconds(10);
 
-  /// Covers ScyllaDB's sync period of ten seconds, and the time to notice a silent node.
+  /// Covers ScyllaDB's sync period of ten seconds, and the time to notice an unresponsive node.
   private static final Duration KEPT = Duration.ofSeconds(30);
 
   /// The `gc_grace_seconds` of pins. A later replay of a bulk load could restore a removed pin.

@@ -145,7 +145,7 @@ public final class CqlPinStore implements MovablePinStore {
     // Changes.
     ChangeLog log = new ChangeLog(cql, numbers, slots, writers.number());
     Fence fence = new Fence(cql, rows);
-    this.feed = new FeedReader(cql, this::settled, writers.micros());
+    this.feed = new FeedReader(cql, this::settled, writers::idLimit, writers.micros());
     this.unfinished = new Unfinished();
     this.recovery = new Recovery(cql, writers, numbers, feed, log, fence, history, counts, events);
 

@@ -42,6 +42,7 @@ final class LedgerLoad {
   private final Set<Long> followed = ConcurrentHashMap.newKeySet();
   private final AtomicInteger pins = new AtomicInteger();
   private final AtomicInteger failures = new AtomicInteger();
+  private final AtomicInteger feedFailures = new AtomicInteger();
   private final List<Future<?>> tasks = new ArrayList<>();
   private volatile boolean running;
   private long position;
@@ -59,8 +60,13 @@ final class LedgerLoad {
     Runnable follower =
         () -> {
           longestStallNanos = Math.max(longestStallNanos, System.nanoTime() - advanced[0]);
-          if (follow(stores.getFirst())) {
-            advanced[0] = System.nanoTime();
+          try {
+            if (follow(stores.getFirst())) {
+              advanced[0] = System.nanoTime();
+            }
+          } catch (ProblemException e) {
+            feedFailures.incrementAndGet();
+            throw e;
           }
         };
     tasks.add(threads.submit(() -> repeat(follower, Duration.ofMillis(50))));
@@ -136,6 +142,10 @@ final class LedgerLoad {
       task.get();
     }
     tasks.clear();
+  }
+
+  int feedFailures() {
+    return feedFailures.get();
   }
 
   int failures() {

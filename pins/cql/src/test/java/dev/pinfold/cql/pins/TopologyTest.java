@@ -90,6 +90,7 @@ class TopologyTest {
       load.awaitChanges(100);
     }
     assertNothingIsLost();
+    assertEquals(0, load.feedFailures());
   }
 
   @Test

@@ -20,7 +20,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
+import java.util.stream.Gatherers;
+import java.util.stream.IntStream;
 
 /// Reads the change feed by merging the segments of all writers in order of change number.
 ///
@@ -45,6 +48,9 @@ public final class FeedReader {
   /// database would return thousands of rows of a busy segment, whatever the reader needs.
   private static final int ROWS_MIN = 16;
 
+  /// ScyllaDB's limit on the partitions of one statement.
+  private static final int KEYS_MAX = 100;
+
   private static final String BORN = "born";
   private static final String LOADED = "loaded";
   private static final String READ = "SELECT value FROM facts WHERE name = ?";
@@ -54,6 +60,7 @@ public final class FeedReader {
 
   private final Cql cql;
   private final LongSupplier horizon;
+  private final IntSupplier writers;
   private volatile long born;
 
   /// The number of the bulk load, whose pins are not in the feed.
@@ -73,14 +80,17 @@ public final class FeedReader {
   public record Entries(List<Entry> entries, long last) {}
 
   /// @param horizon low watermark of all writers
-  public FeedReader(Cql cql, LongSupplier horizon, long now) {
+  /// @param writers an upper bound of the writer ids, as of the last horizon
+  public FeedReader(Cql cql, LongSupplier horizon, IntSupplier writers, long now) {
+    this.writers = writers;
     this.cql = cql;
     this.horizon = horizon;
     this.born = Slots.fact(cql, BORN, bytes(now)).getLong();
     Row row = cql.one(cql.prepare(READ).bind(LOADED));
     ByteBuffer load = row == null ? null : row.getByteBuffer("value");
     this.loaded = load == null ? Long.MIN_VALUE : load.getLong();
-    this.segments = cql.prepare("SELECT writer, segment FROM feed_segments");
+    // A scan of the table would wait for a killed ScyllaDB node until the others mark it as down.
+    this.segments = cql.prepare("SELECT writer, segment FROM feed_segments WHERE writer IN ?");
     this.changes = cql.prepare("SELECT number, cid, removed, at, state" + RANGE);
     this.withEvents = cql.prepare("SELECT number, cid, removed, at, state, events" + RANGE);
     this.latest =
@@ -229,7 +239,13 @@ public final class FeedReader {
   /// The segments of each writer, by their first numbers. About one an hour for each writer.
   public Map<Integer, TreeSet<Long>> segments() {
     Map<Integer, TreeSet<Long>> all = new TreeMap<>();
-    for (Row row : cql.rows(segments.bind())) {
+    List<BoundStatement> reads =
+        IntStream.range(0, writers.getAsInt())
+            .boxed()
+            .gather(Gatherers.windowFixed(KEYS_MAX))
+            .map(ids -> segments.bind(ids))
+            .toList();
+    for (Row row : cql.all(reads).stream().flatMap(List::stream).toList()) {
       all.computeIfAbsent(row.getInt("writer"), _ -> new TreeSet<>()).add(row.getLong("segment"));
     }
     return all;

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /// Accesses the tables `writers` and `writer_horizons`. Ids are assigned from 0 upwards and their
@@ -45,6 +46,7 @@ public final class WriterTable {
           + " USING TIMESTAMP ?";
 
   private final Cql cql;
+  private final AtomicInteger used = new AtomicInteger();
 
   WriterTable(Cql cql) {
     this.cql = cql;
@@ -62,7 +64,13 @@ public final class WriterTable {
         all.add(WriterRow.of(row));
       }
     }
+    used.accumulateAndGet(all.size(), Math::max);
     return all;
+  }
+
+  /// Returns the number of ids that the reads of this table have found.
+  int used() {
+    return used.get();
   }
 
   /// All ids ever used, with the horizons published by their present holders, else those of the
@@ -86,6 +94,7 @@ public final class WriterTable {
                 : writer);
       }
     }
+    used.accumulateAndGet(all.size(), Math::max);
     return all;
   }
 

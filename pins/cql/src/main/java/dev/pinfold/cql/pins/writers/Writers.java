@@ -95,7 +95,7 @@ public final class Writers implements AutoCloseable {
   ///
   /// @param node name of this node, for people
   /// @throws ProblemException `store_writers_exhausted`, `store_clock_differs`,
-  /// `upgrade_incomplete`
+  ///   `upgrade_incomplete`
   public static Writers open(Cql cql, String node, LeaseTimes times) {
     Writers writers = new Writers(cql, node, times, Clock.systemUTC(), System::nanoTime);
     try {
@@ -250,17 +250,16 @@ public final class Writers implements AutoCloseable {
     return Thread.ofVirtual()
         .name(name)
         .start(
-            Threads.restarting(
-                () -> {
-                  while (pause(pause)) {
-                    try {
-                      task.run();
-                    } catch (ProblemException e) {
-                      // Retried; if it goes on, the lease ends and reports the cause.
-                      own.failed(e);
-                    }
-                  }
-                }));
+            Threads.restarting(() -> {
+              while (pause(pause)) {
+                try {
+                  task.run();
+                } catch (ProblemException e) {
+                  // Retried; if it goes on, the lease ends and reports the cause.
+                  own.failed(e);
+                }
+              }
+            }));
   }
 
   /// @return false if this was closed
@@ -381,6 +380,12 @@ public final class Writers implements AutoCloseable {
   /// was starting while the mark was set can still acquire one.
   public boolean isUpgraded() {
     return marked && upgraded;
+  }
+
+  /// Returns an exclusive upper bound of the ids in use at the last [#othersHorizon]. It includes
+  /// the next unused id.
+  public int idLimit() {
+    return table.used() + 1;
   }
 
   /// The least horizon of the other writers, dead ones included until they are recovered;

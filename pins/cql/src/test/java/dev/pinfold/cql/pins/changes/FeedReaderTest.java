@@ -9,6 +9,7 @@ import dev.pinfold.cql.Emptying;
 import dev.pinfold.cql.SharedKeyspace;
 import dev.pinfold.cql.pins.rows.Slots;
 import dev.pinfold.cql.pins.writers.Numbers;
+import dev.pinfold.cql.pins.writers.WriterTable;
 import dev.pinfold.cql.session.Cql;
 import dev.pinfold.cql.session.Mutations;
 import dev.pinfold.pins.PinStore.PinChange;
@@ -68,7 +69,7 @@ class FeedReaderTest {
                   }
                   return method.invoke(shared, arguments);
                 });
-    return new FeedReader(counting, () -> first + CHANGES, now);
+    return new FeedReader(counting, () -> first + CHANGES, () -> WriterTable.WRITERS_MAX, now);
   }
 
   private void count(Object statement) {
