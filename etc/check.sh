@@ -169,7 +169,7 @@ check() {
   if [ ${#suites[@]} = 0 ]; then
     if $all || $since; then suites=("${ALL_SUITES[@]}"); else suites=(quick); fi
   fi
-  if is_selected scylladb && ! command -v scylla >/dev/null; then
+  if ! $dry_run && is_selected scylladb && ! command -v scylla >/dev/null; then
     echo './dev: the suite scylladb did not run, because scylla is not on the PATH' >&2
     if [ ${#suites[@]} != ${#ALL_SUITES[@]} ] && [[ " ${options[*]-} " != *' --allow-skips '* ]]; then return 1; fi
     read -ra suites <<<"${suites[*]/scylladb/}"

@@ -17,7 +17,7 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
 /// A ScyllaDB node with two shards. All its ports are on its own loopback address.
-
+///
 /// @param apiPort the port of the REST API
 record ScyllaProgram(NodeFiles files, RingOptions options, String host, int apiPort)
     implements NodeProgram {

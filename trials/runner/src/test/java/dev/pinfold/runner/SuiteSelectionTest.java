@@ -163,19 +163,34 @@ class SuiteSelectionTest {
 
   @Test
   void workflow_hasOneJobPerSuite() throws Exception {
-    assertEquals(
-        ALL,
-        list("suite: \\[([^]]*)]", Files.readString(ROOT.resolve(".github/workflows/check.yml"))));
+    String workflow = Files.readString(ROOT.resolve(".github/workflows/check.yml"));
+    Set<String> jobs = new HashSet<>(list("suite: \\[([^]]*)]", workflow));
+    // ScyllaDB runs in a container, so its job is outside the matrix.
+    jobs.addAll(list("\n  (scylladb):\n", workflow));
+    assertEquals(ALL, jobs);
   }
 
   @Test
   void maven_excludesTheTagOfEveryLongSuite() throws Exception {
     Set<String> tags = new HashSet<>(ALL);
     // The tests of lengths are also quick tests, and those of zfs have their own engine.
-    tags.removeAll(Set.of("quick", "lengths", "zfs"));
-    tags.add("long");
+    // Most tests of scylladb also run on Cassandra.
+    tags.removeAll(Set.of("quick", "lengths", "zfs", "scylladb"));
+    tags.addAll(Set.of("long", "scylladb-only"));
     assertEquals(
         tags, list("<tests.excludedGroups>([^<]+)<", Files.readString(ROOT.resolve("pom.xml"))));
+  }
+
+  @Test
+  void check_scylladbWithoutItsProgram_failsAndSaysThatItDidNotRun() throws Exception {
+    assertEquals(
+        "./dev: the suite scylladb did not run, because scylla is not on the PATH\n1\n",
+        shell(
+            """
+            command() { [ "$*" != '-v scylla' ] && builtin command "$@"; }
+            export -f command
+            ./dev check --all scylladb || echo $?
+            """));
   }
 
   private Set<String> selected(String options) throws Exception {

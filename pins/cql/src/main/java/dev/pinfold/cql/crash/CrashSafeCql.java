@@ -43,7 +43,7 @@ public final class CrashSafeCql implements Cql {
 
   private final Cql cql;
   private final CommitLog commitLog;
-  private final InstantSource clock;
+
   private final LocalNodes nodes;
   private final OutageDetector outages;
   private final Instant opened;
@@ -66,7 +66,7 @@ public final class CrashSafeCql implements Cql {
   public CrashSafeCql(Cql cql, InstantSource clock) {
     this.cql = cql;
     this.commitLog = CommitLog.of(cql.session());
-    this.clock = clock;
+
     this.nodes = new LocalNodes(cql.session());
     this.outages = new OutageDetector(nodes, clock);
     this.journal = new WriteJournal(cql, clock);

@@ -194,12 +194,8 @@ final class WriteJournal {
   private Decision replace(@Nullable Segment old, Segment segment) {
     return cql.decide(
         cql.prepare(WRITE + "json = ?")
-            .bind(
-                segment.head(),
-                HEADS,
-                (short) 0,
-                Integer.toString(segment.number),
-                old == null ? null : old.head())
+            .bind(segment.head(), HEADS, (short) 0, Integer.toString(segment.number))
+            .setByteBuffer(4, old == null ? null : old.head())
             .setTimeout(ATTEMPT_TIMEOUT));
   }
 

@@ -62,8 +62,7 @@ public final class Upkeep {
     if (repair != null) {
       found.add(repair);
     }
-
-    return found;
+    return List.copyOf(found);
   }
 
   private static Checked graces(KeyspaceState keyspace) {

@@ -1,6 +1,5 @@
 package dev.pinfold.cql.pins;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.datastax.oss.driver.api.core.cql.BatchStatement;
@@ -57,8 +56,10 @@ class RoutingTest {
 
       // Random routing would miss the node 400 times, and the shard 300 times. The nodes' own
       // statements are counted too.
-      assertEquals(0, sum(OTHER_NODE) - nodes, PINS / 10.0);
-      assertEquals(0, sum(OTHER_SHARD) - shards, PINS / 10.0);
+      long otherNode = sum(OTHER_NODE) - nodes;
+      long otherShard = sum(OTHER_SHARD) - shards;
+      assertTrue(otherNode <= PINS / 10, "on another node: " + otherNode);
+      assertTrue(otherShard <= PINS / 10, "on another shard: " + otherShard);
     }
   }
 

@@ -74,7 +74,7 @@ final class CheckedLists {
     if (!deletions.isEmpty()) {
       chores.add(() -> cql.writeDeferred(deletions));
     }
-    return checked;
+    return List.copyOf(checked);
   }
 
   /// Returns a recent state of the pin that had a peer's entry, without a read, or null.
