@@ -292,7 +292,12 @@ public final class Agent implements AutoCloseable {
     producers.add(thread("disk-sync", confirmer::syncRepeatedly));
     producers.add(thread("fetcher", this::takeWork));
     producers.add(thread("scrub-state", this::scrub));
-    producers.add(thread("scrubber", () -> scrubber.runPasses(this::isWorkingOn)));
+    producers.add(
+        thread(
+            "scrubber",
+            () ->
+                scrubber.runPasses(
+                    this::isWorkingOn, cid -> verifier.requestChecks(Map.of(cid, true)))));
     producers.add(thread("shared-damage", scrubber::runSearches));
     producers.add(thread("pin-sizes", sizes::run));
     producers.add(thread("estimates", estimator::run));

@@ -29,6 +29,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -194,20 +195,19 @@ public final class Scrubber {
   /// Exchanges the known damage with the server, and offers the blocks that other peers need.
   public void runSync() throws InterruptedException {
     Deadline due = Deadline.in(poll);
-    repeat(
-        () -> {
-          ScrubState last = stored;
-          boolean polling = due.passed() || loaded.getCount() > 0;
-          if (polling || (last != null && isOutdated(last))) {
-            List<String> wanted = sync();
-            if (polling) {
-              due.extend();
-              for (String block : wanted) {
-                offer(Cid.parse(block));
-              }
-            }
+    repeat(() -> {
+      ScrubState last = stored;
+      boolean polling = due.passed() || loaded.getCount() > 0;
+      if (polling || (last != null && isOutdated(last))) {
+        List<String> wanted = sync();
+        if (polling) {
+          due.extend();
+          for (String block : wanted) {
+            offer(Cid.parse(block));
           }
-        });
+        }
+      }
+    });
   }
 
   /// Offers a block to the peers that need it. The local copy may be damaged too.
@@ -230,28 +230,30 @@ public final class Scrubber {
   /// never been hashed.
   ///
   /// @param busy whether the agent is working on a CID
-  public void runPasses(Predicate<String> busy) throws InterruptedException {
-    repeat(
-        () -> {
-          recheckDoubtful(busy);
-          ScrubState last = stored;
-          HashReport report =
-              new HashReport(
-                  options.peer(),
-                  coordinator,
-                  cid -> daemon.provides(cid, true) && !busy.test(cid) && !ledger.has(cid));
-          if (last != null && (last.running() || last.requested() || isDue(last.verified()))) {
-            pass(last.running() ? last.cursor() : null, report);
-          } else if (last != null && unhashed.get() && isDue(null)) {
-            hashUnhashed(report);
-          }
-        });
+  /// @param onRecovered receives each recursive pin whose damage has ended without work on it
+  public void runPasses(Predicate<String> busy, Consumer<String> onRecovered)
+      throws InterruptedException {
+    repeat(() -> {
+      recheckDoubtful(busy, onRecovered);
+      ScrubState last = stored;
+      HashReport report =
+          new HashReport(
+              options.peer(),
+              coordinator,
+              cid -> daemon.provides(cid, true) && !busy.test(cid) && !ledger.has(cid));
+      if (last != null && (last.running() || last.requested() || isDue(last.verified()))) {
+        pass(last.running() ? last.cursor() : null, report);
+      } else if (last != null && unhashed.get() && isDue(null)) {
+        hashUnhashed(report);
+      }
+    });
   }
 
   /// Forgets the damage of replicas that an earlier session or another pin has repaired.
   /// Verifications skip damaged replicas, a pass reads only those with a pinned placement, and a
   /// peer outside the pin's storage class gets no work.
-  private void recheckDoubtful(Predicate<String> busy) throws InterruptedException {
+  private void recheckDoubtful(Predicate<String> busy, Consumer<String> onRecovered)
+      throws InterruptedException {
     doubtful.addAll(ledger.takeDoubtful());
     doubtful.removeIf(cid -> !ledger.has(cid));
     for (String cid : doubtful.stream().filter(busy.negate()).toList()) {
@@ -260,7 +262,11 @@ public final class Scrubber {
       daemon.awaitCollection();
       List<Damage> found = new BlockChecker(blocks, cid, true, _ -> true, this::limitRate).next();
       if (found.isEmpty()) {
+        boolean pinned = daemon.holds(cid, true);
         ledger.markIntact(cid);
+        if (pinned) {
+          onRecovered.accept(cid);
+        }
       } else if (ledger.has(cid) && daemon.holds(cid, true)) {
         ledger.add(cid, found);
       }
@@ -271,19 +277,18 @@ public final class Scrubber {
   /// Finds the other replicas that contain a damaged block, and forgets blocks that have recovered.
   public void runSearches() throws InterruptedException {
     Deadline due = Deadline.in(poll);
-    repeat(
-        () -> {
-          watch.awaitUp();
-          if (due.passed() || ledger.needsSearch()) {
-            due.extend();
-            ledger.blocks().forEach(this::recheck);
-          }
-          long findings = ledger.findings();
-          if (ledger.needsSearch()) {
-            search();
-          }
-          ledger.searched(findings);
-        });
+    repeat(() -> {
+      watch.awaitUp();
+      if (due.passed() || ledger.needsSearch()) {
+        due.extend();
+        ledger.blocks().forEach(this::recheck);
+      }
+      long findings = ledger.findings();
+      if (ledger.needsSearch()) {
+        search();
+      }
+      ledger.searched(findings);
+    });
   }
 
   /// Runs a step at every probe interval until the thread is interrupted.
