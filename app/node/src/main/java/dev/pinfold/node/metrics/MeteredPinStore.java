@@ -12,8 +12,8 @@ import java.util.Locale;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// A [PinStore] decorator that records latencies, outcomes and the last write failure.
-/// Thread-safe if the underlying store is.
+/// A [PinStore] decorator that records latencies, outcomes and the last write failure. Thread-safe
+/// if the underlying store is.
 public final class MeteredPinStore extends ForwardingPinStore {
 
   private final PinStore store;
@@ -35,7 +35,8 @@ public final class MeteredPinStore extends ForwardingPinStore {
     slow.operation(operation, outcome, nanos, now);
   }
 
-  /// Returns why the last write may not be durable, or null if it succeeded.
+  /// Returns why the last write may not be durable, or null if it succeeded. A shared store reports
+  /// its own outages: behind a load balancer, an unready server would get no write that clears one.
   public @Nullable Problem writeFailure() {
     return writeFailure;
   }
@@ -101,6 +102,7 @@ public final class MeteredPinStore extends ForwardingPinStore {
   }
 
   /// Records the outcome of each command.
+  ///
   /// @return the worst outcome in the batch
   private String note(List<Submission> batch, List<Outcome> outcomes) {
     boolean refused = false;
@@ -113,7 +115,7 @@ public final class MeteredPinStore extends ForwardingPinStore {
         case Outcome.Refused _ -> refused = true;
         case Outcome.Unknown(Problem problem) -> {
           unknown = true;
-          if (problem.kind() != Problem.Kind.CANCELLED) {
+          if (problem.kind() != Problem.Kind.CANCELLED && !store.isShared()) {
             writeFailure = problem;
           }
         }

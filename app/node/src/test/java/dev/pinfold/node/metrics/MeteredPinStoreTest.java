@@ -41,6 +41,7 @@ class MeteredPinStoreTest {
 
   private final NodeMetrics metrics = new NodeMetrics();
   private List<Outcome> answers = List.of();
+  private boolean shared;
   private MovablePinStore scripted;
   private MeteredPinStore store;
 
@@ -54,6 +55,9 @@ class MeteredPinStoreTest {
                 (_, method, _) -> {
                   if (method.getName().equals("apply")) {
                     return answers;
+                  }
+                  if (method.getName().equals("isShared")) {
+                    return shared;
                   }
                   throw new ProblemException(FULL);
                 });
@@ -110,6 +114,13 @@ class MeteredPinStoreTest {
             Clock.systemUTC()));
     assertCounted("pinfold_scrape_complete 0.0");
     assertCounted("pinfold_peers{state=\"alive\"} 0.0");
+  }
+
+  @Test
+  void writeFailure_onSharedStore_doesNotOutlastTheOutage() {
+    shared = true;
+    apply(UNKNOWN);
+    assertNull(store.writeFailure());
   }
 
   @Test
