@@ -41,7 +41,7 @@ public final class PeriodicTask implements AutoCloseable {
   /// Creates a task that reports its failures itself.
   ///
   /// @param onFailure returns the delay before the next run. It is not called for an
-  ///     [InterruptedException] after the task was stopped
+  ///   [InterruptedException] after the task was stopped
   public PeriodicTask(
       String name, Callable<Duration> step, Function<Exception, Duration> onFailure) {
     this(name, step, onFailure, Duration.ZERO);
@@ -114,7 +114,7 @@ public final class PeriodicTask implements AutoCloseable {
 
   private void log(String subject, Exception failure) {
     if (!isStopped()) {
-      boolean expected = failure instanceof ProblemException;
+
       seldom.say(
           failure instanceof ProblemException e ? e.problem().code() : failure.getClass().getName(),
           more ->
@@ -122,7 +122,7 @@ public final class PeriodicTask implements AutoCloseable {
                   Logger.Level.WARNING,
                   "the task %s failed%s and will be retried: %s%s"
                       .formatted(name, subject, TaskStatus.reason(failure), more),
-                  expected ? failure.getCause() : failure));
+                  TaskStatus.trace(failure)));
     }
   }
 

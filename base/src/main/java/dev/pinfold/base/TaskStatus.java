@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// @param failures the number of failed runs and items
 /// @param error the cause of `failingFor`, or else of the last failure; null if there was none
 /// @param failingFor the time from the first to the last of the consecutive failures of the step or
-///     of one item; null if nothing is failing
+///   of one item; null if nothing is failing
 public record TaskStatus(
     String name,
     boolean busy,
@@ -43,6 +43,16 @@ public record TaskStatus(
     return failure instanceof ProblemException known
         ? known.problem().message()
         : failure.toString();
+  }
+
+  /// Returns the exception whose stack trace belongs in the log. It is null for a problem that its
+  /// message explains, such as an outage of the store.
+  public static @Nullable Throwable trace(Throwable failure) {
+    return switch (failure) {
+      case ProblemException known when known.problem().kind() == Problem.Kind.UNAVAILABLE -> null;
+      case ProblemException known -> known.getCause();
+      default -> failure;
+    };
   }
 
   /// Collects the results of one task's runs. Thread-safe.

@@ -31,6 +31,9 @@ final class ExportPlanner {
 
   private long roundDueAt;
 
+  /// A remote store is polled less often while no pin is waiting.
+  private long idleUntil = Long.MIN_VALUE;
+
   ExportPlanner(
       Services services,
       ContentArchive archive,
@@ -65,6 +68,19 @@ final class ExportPlanner {
 
   boolean step() {
     long now = timer.millis();
+    if (now < idleUntil) {
+      return false;
+    }
+    boolean more = advance(now);
+    boolean idle = !more && (term == null || (backlog.pins() == 0 && !backlog.scanning()));
+    idleUntil =
+        idle && services.store().isShared()
+            ? now + services.store().idlePollInterval().toMillis()
+            : now;
+    return more;
+  }
+
+  private boolean advance(long now) {
     Lease.Claim claim = lease.claim();
     PlannerRecord stored = Objects.requireNonNullElse(lease.last(), PlannerRecord.NONE);
     if (claim != Lease.Claim.KEPT) {

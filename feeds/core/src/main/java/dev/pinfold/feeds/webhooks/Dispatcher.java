@@ -1,9 +1,11 @@
 package dev.pinfold.feeds.webhooks;
 
 import com.fasterxml.jackson.core.type.TypeReference;
+import dev.pinfold.base.Interval;
 import dev.pinfold.base.PeriodicTask;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.base.Seldom;
+import dev.pinfold.base.TaskStatus;
 import dev.pinfold.feeds.carrier.StatusLease;
 import dev.pinfold.feeds.webhooks.MessageQueue.Health;
 import dev.pinfold.feeds.webhooks.Subscriptions.Owned;
@@ -37,6 +39,10 @@ public final class Dispatcher implements AutoCloseable {
 
   private static final Duration POLL = Duration.ofMillis(200);
   private static final Duration IDLE = Duration.ofSeconds(1);
+
+  /// A remote store is polled at the full rate for this long after a change.
+  private static final Duration BUSY = Duration.ofSeconds(10);
+
   private static final Duration KEY_POLL = Duration.ofSeconds(5);
   private static final Duration RELOAD = Duration.ofMinutes(10);
   private static final Duration FAILING_AFTER = Duration.ofHours(1);
@@ -53,6 +59,7 @@ public final class Dispatcher implements AutoCloseable {
   private final BooleanSupplier isShared;
   private final StatusLease<DispatcherStatus> lease;
   private final Clock clock;
+  private final Interval busy;
   private final PeriodicTask task;
   private volatile DispatcherStatus status = DispatcherStatus.IDLE;
   private volatile long gapAt;
@@ -111,6 +118,7 @@ public final class Dispatcher implements AutoCloseable {
                     RecordKind.WEBHOOK_LEASE.update(registry, LEASE_ID, change::apply)),
             LEASES,
             StatusLease.Timing.of(LEASE));
+    this.busy = Interval.started(clock, BUSY);
     this.workedAt = clock.millis();
     this.task = new PeriodicTask("webhooks", this::step, this::failed);
   }
@@ -148,7 +156,7 @@ public final class Dispatcher implements AutoCloseable {
       stopDispatching();
       status = elsewhere;
       workedAt = clock.millis();
-      return IDLE;
+      return idlePoll();
     }
     EventCollector running = collector;
     if (running == null) {
@@ -164,7 +172,14 @@ public final class Dispatcher implements AutoCloseable {
     deleteRemovedQueue();
     workedAt = clock.millis();
     status = summarize(null);
-    return more ? Duration.ZERO : POLL;
+    if (more || running.hasAdvanced()) {
+      busy.restart();
+    }
+    return more ? Duration.ZERO : isShared.getAsBoolean() && busy.isDue() ? idlePoll() : POLL;
+  }
+
+  private Duration idlePoll() {
+    return isShared.getAsBoolean() ? stores.get().idlePollInterval() : IDLE;
   }
 
   private void checkSecrets() {
@@ -186,7 +201,9 @@ public final class Dispatcher implements AutoCloseable {
               "dispatcher",
               more ->
                   LOG.log(
-                      Logger.Level.WARNING, "cannot collect webhook events; retrying" + more, e));
+                      Logger.Level.WARNING,
+                      "cannot collect webhook events; retrying: " + TaskStatus.reason(e) + more,
+                      TaskStatus.trace(e)));
     }
     if (!owned.isEmpty() && clock.millis() - workedAt >= STALLED_AFTER.toMillis()) {
       status = summarize(Objects.requireNonNullElse(e.getMessage(), e.toString()));

@@ -76,6 +76,7 @@ final class EventCollector {
 
   private Position saved;
   private boolean unsaved;
+  private boolean advanced;
   private String timeline = "";
   private @Nullable Walk<RequestEvent> walk;
 
@@ -100,6 +101,11 @@ final class EventCollector {
     return last == null
         ? collect(active)
         : isAfter(last, saved) ? collect(last.next()) : finishSwitch(last);
+  }
+
+  /// Returns whether the last step has passed any change, with or without an event.
+  boolean hasAdvanced() {
+    return advanced;
   }
 
   private static boolean isAfter(Serving.Switch last, Position position) {
@@ -130,8 +136,10 @@ final class EventCollector {
       walk = events;
       timeline = history;
     }
+    String before = events.position();
     boolean more = events.step(page -> unsaved |= enqueue(store, page));
     String position = events.position();
+    advanced = !position.equals(before);
     if (position.isEmpty()) {
       // The timeline has changed during this step.
       walk = null;

@@ -3,6 +3,7 @@ package dev.pinfold.feeds.webhooks;
 import dev.pinfold.base.Backoff;
 import dev.pinfold.base.PeriodicTask;
 import dev.pinfold.base.Seldom;
+import dev.pinfold.base.TaskStatus;
 import dev.pinfold.feeds.webhooks.Message.State;
 import dev.pinfold.feeds.webhooks.MessageQueue.Head;
 import dev.pinfold.feeds.webhooks.MessageQueue.Health;
@@ -127,7 +128,9 @@ final class Sender implements AutoCloseable {
               "sender",
               more ->
                   LOG.log(
-                      Logger.Level.WARNING, "cannot process a webhook queue; retrying" + more, e));
+                      Logger.Level.WARNING,
+                      "cannot process a webhook queue; retrying: " + TaskStatus.reason(e) + more,
+                      TaskStatus.trace(e)));
     }
     return Duration.ofSeconds(5);
   }

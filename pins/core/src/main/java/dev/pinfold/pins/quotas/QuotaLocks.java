@@ -3,6 +3,7 @@ package dev.pinfold.pins.quotas;
 import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.base.TaskStatus;
 import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.records.ConcurrentWrites;
 import dev.pinfold.pins.records.RecordKind;
@@ -42,13 +43,17 @@ final class QuotaLocks {
 
   private final Registry registry;
 
+  /// The prefix of this server's tickets.
+  private final String server = UUID.randomUUID() + " ";
+
   QuotaLocks(Registry registry) {
     this.registry = registry;
   }
 
-  /// Runs an action with the locks of some owners. Not reentrant.
+  /// Runs an action with the locks of some owners. The caller excludes this server's other threads
+  /// from those owners, so an earlier ticket of this server is one whose release has failed.
   <T> T holding(SortedSet<Integer> owners, Supplier<T> action) {
-    String ticket = UUID.randomUUID().toString();
+    String ticket = server + UUID.randomUUID();
     try {
       Set<Integer> acquired = ConcurrentHashMap.newKeySet();
       forAll(
@@ -110,7 +115,10 @@ final class QuotaLocks {
             Integer.toString(owner),
             old ->
                 new Tickets(
-                    Stream.concat(old.queue.stream(), Stream.of(ticket)).distinct().toList()))
+                    Stream.concat(old.queue.stream(), Stream.of(ticket))
+                        .filter(each -> each.equals(ticket) || !each.startsWith(server))
+                        .distinct()
+                        .toList()))
         .queue;
   }
 
@@ -126,7 +134,13 @@ final class QuotaLocks {
     try {
       dequeue(owner, ticket);
     } catch (ProblemException e) {
-      LOG.log(Level.WARNING, "cannot release a quota lock, which will expire: owner=" + owner, e);
+      LOG.log(
+          Level.WARNING,
+          "cannot release a quota lock, which will expire: owner="
+              + owner
+              + ": "
+              + TaskStatus.reason(e),
+          TaskStatus.trace(e));
     }
   }
 }
