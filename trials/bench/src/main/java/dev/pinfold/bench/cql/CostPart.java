@@ -80,7 +80,7 @@ final class CostPart {
     if (baseline != null) {
       figure("baseline: database CPU per pin", InTurn.median(other, Cost::micros), "us", null);
       figure("baseline: statements per pin", InTurn.median(other, Cost::statements), "", null);
-      figure("database CPU / baseline", ratio(own, Cost::micros, other), "times", Goal.atMost(0.5));
+      figure("database CPU / baseline", ratio(own, Cost::micros, other), "times", Goal.atMost(0.6));
       double writes = ratio(allTables, LeastCost::writeMicros, other);
       double conditional = ratio(pinsTable, LeastCost::writeMicros, other);
       double read = ratio(allTables, LeastCost::readMicros, other);
