@@ -26,6 +26,7 @@ import dev.pinfold.pins.rules.PinRules;
 import dev.pinfold.pins.rules.RetryPolicy;
 import dev.pinfold.pins.testkit.Invariants;
 import dev.pinfold.pins.testkit.Samples;
+import dev.pinfold.systems.Poll;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -166,6 +167,15 @@ class RestoreTest {
     return found;
   }
 
+  /// The snapshot contains a writer with open changes. Their number, and thus the duration of their
+  /// recovery, depends on the time between the snapshots of two tables.
+  private static void awaitRecovery(CqlPinStore store) {
+    long now = System.currentTimeMillis() * 1_000;
+    Poll.every(200, Duration.ofMinutes(4))
+        .until("the writer is recovered", () -> store.changeHistory().settled() > now);
+    store.awaitSettled();
+  }
+
   private static void isWhole(CqlPinStore store, int pins) {
     assertEquals(List.of(), check(store, false));
     for (int i = 0; i < pins; i++) {
@@ -182,7 +192,7 @@ class RestoreTest {
     emptyAll();
     load();
     try (CqlPinStore store = open()) {
-      store.awaitSettled();
+      awaitRecovery(store);
       check(store, true);
       isWhole(store, pins);
     }
@@ -196,7 +206,7 @@ class RestoreTest {
         assertThrows(ProblemException.class, RestoreTest::open).problem().code());
     try (CqlPinStore store =
         CqlPinStore.openToCheck(cql(), RULES, Clock.systemUTC(), "pinfold cql check")) {
-      store.awaitSettled();
+      awaitRecovery(store);
       assertTrue(check(store, true).stream().anyMatch(one -> one.code().equals("misplaced")));
       isWhole(store, pins);
     }

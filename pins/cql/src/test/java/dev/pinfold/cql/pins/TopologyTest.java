@@ -3,6 +3,7 @@ package dev.pinfold.cql.pins;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.datastax.oss.driver.api.core.cql.Row;
+import com.datastax.oss.driver.api.core.cql.SimpleStatement;
 import dev.pinfold.cassandra.CommitLogSync;
 import dev.pinfold.cassandra.Ring;
 import dev.pinfold.cassandra.RingNode;
@@ -99,8 +100,9 @@ class TopologyTest {
     load.awaitChanges(50);
     int tablets = tabletsOfPins();
     if (tablets > 0) {
-      cql.session()
-          .execute("ALTER TABLE pins WITH tablets = {'min_tablet_count': " + 2 * tablets + "}");
+      // The session's timeout is too short for a schema change on a busy ring.
+      String split = "ALTER TABLE pins WITH tablets = {'min_tablet_count': " + 2 * tablets + "}";
+      cql.session().execute(SimpleStatement.newInstance(split).setTimeout(Duration.ofMinutes(2)));
       load.await("the split", () -> tabletsOfPins() >= 2 * tablets);
     }
     ring.node(0).nodetool("decommission");
