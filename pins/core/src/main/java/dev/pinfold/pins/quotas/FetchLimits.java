@@ -220,6 +220,17 @@ public final class FetchLimits {
     return report.with(Allocators.limiting(Objects.requireNonNull(report.allocator()), owners));
   }
 
+  /// Ignores the statuses of requests, because a failure changes them and would cause its own
+  /// retry.
+  private static boolean hasNewRequest(Pin after, Pin checked) {
+    return after.requests().stream()
+        .filter(RequestRef::isActive)
+        .anyMatch(ref -> {
+          RequestRef old = checked.requests().find(ref.id());
+          return old == null || !old.isActive();
+        });
+  }
+
   private static boolean endsFetch(Acknowledge report) {
     return report.observation() == Observation.PINNED || OverQuota.isReported(report);
   }
@@ -267,7 +278,7 @@ public final class FetchLimits {
             && outcomes.get(i) instanceof Outcome.Done(Pin after, _, _)
             && after != null) {
           Pin checked = Objects.requireNonNull(pins.get(report.cid()));
-          if (after.size() > 0 || !after.requests().equals(checked.requests())) {
+          if (after.size() > 0 || hasNewRequest(after, checked)) {
             // A size that fits, or a request whose owner may have enough quota, has arrived.
             retries.add(new Command.Recover(report.cid(), null));
           } else if (report.observation() == Observation.PINNED) {
