@@ -48,6 +48,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
@@ -69,6 +70,7 @@ public final class Agent implements AutoCloseable {
 
   private static final Duration FLUSH_MIN = Duration.ofSeconds(1);
   private static final Duration FIRST_PROBE = Duration.ofSeconds(5);
+  private static final Duration FIRST_SIZES = Duration.ofSeconds(2);
 
   /// How long new work waits for the first verification, which takes longer with very many pins.
   private static final Duration VERIFY_FIRST = Duration.ofMinutes(1);
@@ -194,9 +196,10 @@ public final class Agent implements AutoCloseable {
     this.canaries = new Canaries(daemon, damage, scrubber::recordBlock);
     CollectionCheck check =
         new CollectionCheck(options.peer(), coordinator, table, outbox, this::verifyAll);
+    Semaphore estimating = new Semaphore(1, true);
     this.collector =
         new GarbageCollector(
-            daemon, table, disk, check, scrubber::recordBlock, this::daemonChanged);
+            daemon, table, estimating, disk, check, scrubber::recordBlock, this::daemonChanged);
     this.fetcher =
         new WorkFetcher(
             options, coordinator, table, outbox, heartbeats, backoff(random), server, counters);
@@ -223,7 +226,13 @@ public final class Agent implements AutoCloseable {
     Restorer restorer = new Restorer(options.peer(), daemon.blocks(), coordinator, disk, damage);
     this.estimator =
         new SpaceEstimator(
-            daemon.blocks(), restorer, disk, watch, scrubber::recordBlock, heartbeats::hurry);
+            daemon.blocks(),
+            restorer,
+            estimating,
+            disk,
+            watch,
+            scrubber::recordBlock,
+            heartbeats::hurry);
     this.worker =
         new Worker(
             options.mayUnpin(),
@@ -540,9 +549,11 @@ public final class Agent implements AutoCloseable {
     fetcher.run();
   }
 
-  /// A heartbeat before the first probe would report a healthy daemon as down.
+  /// A heartbeat before the first probe would report a healthy daemon as down. One before the first
+  /// measurement would let a new peer receive pins for which it has no space.
   private void sendHeartbeats() throws InterruptedException {
     watch.awaitFirstProbe(FIRST_PROBE);
+    watch.awaitFirstSizes(FIRST_SIZES);
     if (pool != null) {
       pool.awaitFirst(FIRST_PROBE);
     }

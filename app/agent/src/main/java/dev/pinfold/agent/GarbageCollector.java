@@ -54,6 +54,7 @@ final class GarbageCollector {
 
   private final KuboClient daemon;
   private final WorkTable table;
+  private final Semaphore estimating;
   private final DiskBudget disk;
   private final CollectionCheck check;
   private final Consumer<Damage> onCorrupt;
@@ -67,10 +68,12 @@ final class GarbageCollector {
   private volatile @Nullable String requested;
   private volatile boolean collecting;
 
+  /// @param estimating excludes the [SpaceEstimator], which would fetch blocks after their check
   /// @param onChange runs when a collection starts or finishes, and sends a heartbeat
   GarbageCollector(
       KuboClient daemon,
       WorkTable table,
+      Semaphore estimating,
       DiskBudget disk,
       CollectionCheck check,
       Consumer<Damage> onCorrupt,
@@ -78,6 +81,7 @@ final class GarbageCollector {
     this.check = check;
     this.onCorrupt = onCorrupt;
     this.table = table;
+    this.estimating = estimating;
     this.disk = disk;
     this.daemon = daemon;
     this.onChange = onChange;
@@ -87,7 +91,7 @@ final class GarbageCollector {
   /// case the server repeats its request.
   ///
   /// @param id the collection id from a heartbeat response; null if none is requested or the server
-  ///     has received the result
+  ///   has received the result
   void ask(@Nullable String id) {
     requested = id;
     answers.drainPermits();
@@ -137,11 +141,10 @@ final class GarbageCollector {
       Map<String, String> containing = new HashMap<>();
       GuardedCollection collection = new GuardedCollection(daemon, onCorrupt);
       String error =
-          runCancellably(
-              () ->
-                  id.startsWith(PURGE)
-                      ? purge(id, collection, containing)
-                      : collect(id, collection, freed::add));
+          runCancellably(() ->
+              id.startsWith(PURGE)
+                  ? purge(id, collection, containing)
+                  : collect(id, collection, freed::add));
       removeGuards(collection);
       if (error == null) {
         LOG.log(Level.INFO, "garbage collection finished: removed=" + removed);
@@ -206,10 +209,20 @@ final class GarbageCollector {
   /// Returns null, or the reason why the collection did not start.
   private @Nullable String collect(String id, GuardedCollection collection, Consumer<String> freed)
       throws InterruptedException {
-    if (!table.pauseTransfers(
-        id.startsWith(SCHEDULED) ? TRANSFERS_WAIT : daemon.timeouts().collect())) {
+    Duration wait = id.startsWith(SCHEDULED) ? TRANSFERS_WAIT : daemon.timeouts().collect();
+    if (!table.pauseTransfers(wait)
+        || !estimating.tryAcquire(wait.toNanos(), TimeUnit.NANOSECONDS)) {
       return "postponed, because a transfer is still running";
     }
+    try {
+      return checkAndCollect(id, collection, freed);
+    } finally {
+      estimating.release();
+    }
+  }
+
+  private @Nullable String checkAndCollect(
+      String id, GuardedCollection collection, Consumer<String> freed) throws InterruptedException {
     collecting = true;
     onChange.run();
     LOG.log(Level.INFO, "garbage collection started; pins and unpins wait until it finishes");
@@ -221,12 +234,11 @@ final class GarbageCollector {
     if (!isConfirmed(id)) {
       return "postponed, because the server did not confirm its request";
     }
-    collection.collect(
-        cid -> {
-          if (removed.incrementAndGet() <= FREED_MAX) {
-            freed.accept(cid);
-          }
-        });
+    collection.collect(cid -> {
+      if (removed.incrementAndGet() <= FREED_MAX) {
+        freed.accept(cid);
+      }
+    });
     disk.remeasure();
     return null;
   }

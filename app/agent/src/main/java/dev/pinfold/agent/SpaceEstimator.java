@@ -19,6 +19,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -48,6 +49,7 @@ final class SpaceEstimator {
 
   private final KuboBlocks blocks;
   private final Restorer restorer;
+  private final Semaphore estimating;
   private final DiskBudget disk;
   private final DaemonMonitor watch;
   private final Consumer<Damage> onCorrupt;
@@ -62,15 +64,18 @@ final class SpaceEstimator {
   private final Map<String, Postponed> postponed = new HashMap<>();
   private @Nullable Cid lastCorrupt;
 
+  /// @param estimating excludes the [GarbageCollector]
   SpaceEstimator(
       KuboBlocks blocks,
       Restorer restorer,
+      Semaphore estimating,
       DiskBudget disk,
       DaemonMonitor watch,
       Consumer<Damage> onCorrupt,
       Runnable onResults) {
     this.blocks = blocks;
     this.restorer = restorer;
+    this.estimating = estimating;
     this.disk = disk;
     this.watch = watch;
     this.onCorrupt = onCorrupt;
@@ -182,6 +187,7 @@ final class SpaceEstimator {
   }
 
   private long estimateOrUnknown(EstimateRequest request) throws InterruptedException {
+    estimating.acquire();
     try {
       if (!request.recursive()) {
         return estimateBlock(request);
@@ -195,6 +201,8 @@ final class SpaceEstimator {
       }
       LOG.log(Level.DEBUG, "cannot estimate the absent bytes: cid=" + request.cid(), e);
       return UNKNOWN;
+    } finally {
+      estimating.release();
     }
   }
 

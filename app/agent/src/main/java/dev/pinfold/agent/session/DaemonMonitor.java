@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -133,10 +134,20 @@ public final class DaemonMonitor {
 
   /// Waits until the daemon is known to be up or down, or until the timeout.
   public void awaitFirstProbe(Duration timeout) throws InterruptedException {
+    awaitWhile(UNKNOWN::equals, timeout);
+  }
+
+  /// Waits until a daemon that is up has been measured, or until the timeout.
+  public void awaitFirstSizes(Duration timeout) throws InterruptedException {
+    awaitWhile(now -> now.up() && now.freeBytes() < 0, timeout);
+  }
+
+  private void awaitWhile(Predicate<Heartbeat.Daemon> waiting, Duration timeout)
+      throws InterruptedException {
     long nanos = timeout.toNanos();
     lock.lock();
     try {
-      while (state.equals(UNKNOWN) && nanos > 0) {
+      while (waiting.test(state) && nanos > 0) {
         nanos = changes.awaitNanos(nanos);
       }
     } finally {
