@@ -89,7 +89,7 @@ public final class ClassReplicas {
     Topology.Pool successors = pool.allows(leaving) ? topology.targets(requirement) : pool;
     boolean evacuated =
         (requirement.isEverywhere() || !pool.allows(leaving))
-            && keepers.stream().filter(successors::allows).count() >= attainable();
+            && keepers.stream().filter(successors::allows).count() >= attainable(leaving);
     return pool.isDefined() && (replaced || evacuated);
   }
 
@@ -116,18 +116,20 @@ public final class ClassReplicas {
 
   /// Returns the number of replicas that the class needs before a peer that has to leave is
   /// released. It is below the maximum if the class has fewer peers, but never below the minimum.
-  private int attainable() {
+  private int attainable(String leaving) {
     Topology.Pool targets = topology.targets(requirement);
     return Math.max(
         requirement.min(),
         requirement.isEverywhere()
-            ? attainableOnAll(targets)
+            ? attainableOnAll(targets, whole.leaving().contains(leaving))
             : Math.min(requirement.max(), targets.tagged().size()));
   }
 
   /// A pin on all peers does not wait for the holders that are down, as long as they are a
   /// minority.
-  private int attainableOnAll(Topology.Pool targets) {
+  ///
+  /// @param scheduled whether the unpin is scheduled. Each retry of a blocked peer would cancel it
+  private int attainableOnAll(Topology.Pool targets, boolean scheduled) {
     int able = 0;
     int down = 0;
     for (String peer : targets.members()) {
@@ -135,7 +137,7 @@ public final class ClassReplicas {
       if (replica != null && replica.isPinned()) {
         able += whole.isLive(peer) ? 1 : 0;
         down += whole.isLive(peer) ? 0 : 1;
-      } else if (canFetch(peer, replica)) {
+      } else if (canFetch(peer, replica) && !(scheduled && replica != null && replica.retried())) {
         able++;
       }
     }

@@ -70,7 +70,13 @@ public record Replicas(
           state != ReplicaState.PINNED
               && (directOnly || placement.evidence().root() || isDamaged(placement));
       all.add(
-          new Replica(entry.getKey(), state, partial, placement.observed(), placement.evidence()));
+          new Replica(
+              entry.getKey(),
+              state,
+              partial,
+              placement.attempts() > 0,
+              placement.observed(),
+              placement.evidence()));
       pinned += state == ReplicaState.PINNED ? 1 : 0;
       assigned += state == ReplicaState.LEAVING || state == ReplicaState.SUSPENDED ? 0 : 1;
       viable += state == ReplicaState.FETCHING || state == ReplicaState.RETRYING ? 1 : 0;
