@@ -305,8 +305,7 @@ public final class Agent implements AutoCloseable {
         thread(
             "scrubber",
             () ->
-                scrubber.runPasses(
-                    this::isWorkingOn, cid -> verifier.requestChecks(Map.of(cid, true)))));
+                scrubber.runPasses(table::has, cid -> verifier.requestChecks(Map.of(cid, true)))));
     producers.add(thread("shared-damage", scrubber::runSearches));
     producers.add(thread("pin-sizes", sizes::run));
     producers.add(thread("estimates", estimator::run));

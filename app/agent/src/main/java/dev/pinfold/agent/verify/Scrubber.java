@@ -229,7 +229,8 @@ public final class Scrubber {
   /// Runs a pass whenever one is due or requested. Between passes, it hashes the replicas that have
   /// never been hashed.
   ///
-  /// @param busy whether the agent is working on a CID
+  /// @param busy whether the agent is working on a CID. A pending report of its size must not
+  ///   count, or the hash of an adopted pin would be discarded
   /// @param onRecovered receives each recursive pin whose damage has ended without work on it
   public void runPasses(Predicate<String> busy, Consumer<String> onRecovered)
       throws InterruptedException {
