@@ -83,7 +83,16 @@ public final class AbsentBytes {
       add(node, data);
       readLocal();
     }
-    return Math.max(0, size - stored);
+    return size >= stored ? size - stored : declaredAbsent();
+  }
+
+  /// Replaces a size that the local blocks exceed, which a faulty peer can have reported.
+  private long declaredAbsent() {
+    return missing
+        + candidates.stream()
+            .mapToLong(
+                link -> Math.clamp(link.declared(), 0, Long.MAX_VALUE / (2 * CANDIDATES_MAX)))
+            .sum();
   }
 
   /// Returns the size of the nodes that [#of] has fetched.
