@@ -134,6 +134,17 @@ class ScrubTest {
 
   @Test
   void lastCopyThatIsDamagedFailsUntilItsContentReturns() throws Exception {
+    String admin = server.admin().base().toString();
+    // As a substitute, the other peer could replace the replica before its repair.
+    PinfoldCommand.run("peer", "cordon", sound.id(), "--admin", admin).expect(0);
+    try {
+      repairLastCopy(admin);
+    } finally {
+      PinfoldCommand.run("peer", "uncordon", sound.id(), "--admin", admin).expect(0);
+    }
+  }
+
+  private void repairLastCopy(String admin) throws Exception {
     byte[] content = content(2);
     String cid = scrubbed.daemon().add(content, "--cid-version=1");
     pinset.pin(cid, "replication", "1", "user-allocations", scrubbed.id());
@@ -144,7 +155,6 @@ class ScrubTest {
         "the replica has failed",
         () -> placement(scrubbed.id(), cid).path("error").asText(),
         error -> error.contains(blocks.getFirst() + " is missing; no other peer provides it"));
-    String admin = server.admin().base().toString();
     String shown =
         PinfoldCommand.run("peer", "scrub", scrubbed.id(), "--admin", admin).expect(0).output();
     assertTrue(shown.contains("damaged:   " + cid), shown);
