@@ -13,6 +13,7 @@ import dev.pinfold.pins.BulkLoad;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.ReadCache;
 import dev.pinfold.pins.Registry;
+import dev.pinfold.pins.Share;
 import dev.pinfold.pins.documents.DocumentRegistry;
 import dev.pinfold.pins.documents.PinLoad;
 import dev.pinfold.pins.move.Backend;
@@ -63,12 +64,14 @@ public final class Load {
   /// @param source identifies the input, see [Loader#open]
   /// @param pinned whether to assume that each pin's peers already have the content
   /// @param sstables for the CQL store: where to write SSTables, or null to send the rows
+  /// @param share for the CQL store: the pins that this machine loads
   /// @throws ProblemException `store_not_embedded`, `target_not_empty`, or any problem of the store
   public static void run(
       NodeConfig config,
       String source,
       boolean pinned,
       LoadOptions.@Nullable SsTables sstables,
+      Share share,
       Feeding feeding)
       throws IOException {
     if (config.store() == StoreKind.REPLICATED) {
@@ -81,7 +84,7 @@ public final class Load {
               .with("store", config.store().word()));
     }
     if (config.store() == StoreKind.CQL) {
-      cql(config, source, pinned, sstables, feeding);
+      cql(config, source, pinned, sstables, share, feeding);
     } else {
       embedded(config, source, pinned, feeding);
     }
@@ -103,10 +106,11 @@ public final class Load {
       String source,
       boolean pinned,
       LoadOptions.@Nullable SsTables sstables,
+      Share share,
       Feeding feeding)
       throws IOException {
     try (Backends backends = new Backends(config, new NodeMetrics(), CLOCK)) {
-      Backend backend = backends.cqlToLoad(source, sstables);
+      Backend backend = backends.cqlToLoad(source, sstables, share, false);
       try (BulkLoad load = backend.pins().bulkLoad()) {
         if (load == null) {
           throw new ProblemException(
@@ -117,7 +121,7 @@ public final class Load {
                   .with("keyspace", config.cql().session().keyspace()));
         }
         LoadRules rules = new LoadRules(new PinRules(config.retry()), pinned);
-        PinStore store = new LoadingPinStore(backend.pins(), load, rules, CLOCK);
+        PinStore store = new LoadingPinStore(backend.pins(), load, share, rules, CLOCK);
         feeding.run(services(config, store, backend.registry()), new Stepwise(load));
       }
     }

@@ -6,6 +6,7 @@ import dev.pinfold.pins.ForwardingPinStore;
 import dev.pinfold.pins.Outcome;
 import dev.pinfold.pins.PinImage;
 import dev.pinfold.pins.PinStore;
+import dev.pinfold.pins.Share;
 import dev.pinfold.pins.Submission;
 import dev.pinfold.pins.rules.Change;
 import dev.pinfold.pins.rules.LoadRules;
@@ -13,18 +14,20 @@ import java.time.Clock;
 import java.time.Instant;
 import java.util.List;
 
-/// Adds the results of commands to a bulk load. Reads go to the store, which stays empty meanwhile.
-/// Thread-safe.
+/// Adds the results of a share's commands to a bulk load. Reads go to the store, which stays empty
+/// meanwhile. Thread-safe.
 final class LoadingPinStore extends ForwardingPinStore {
 
   private final PinStore empty;
   private final BulkLoad load;
+  private final Share share;
   private final LoadRules rules;
   private final Clock clock;
 
-  LoadingPinStore(PinStore empty, BulkLoad load, LoadRules rules, Clock clock) {
+  LoadingPinStore(PinStore empty, BulkLoad load, Share share, LoadRules rules, Clock clock) {
     this.empty = empty;
     this.load = load;
+    this.share = share;
     this.rules = rules;
     this.clock = clock;
   }
@@ -43,7 +46,7 @@ final class LoadingPinStore extends ForwardingPinStore {
   private Outcome apply(Submission submission, Instant now) {
     Change change = rules.apply(submission, now, load.version());
     Pin pin = change.after();
-    if (pin != null) {
+    if (pin != null && share.contains(empty.keyOf(pin.cid()))) {
       PinImage image =
           new PinImage(
               pin.cid(),

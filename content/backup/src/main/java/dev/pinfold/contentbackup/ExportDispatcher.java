@@ -23,23 +23,27 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/// Assigns the queued pins to holders, and collects the results. It also supervises the exports of
-/// an earlier holder of the lease. Times are monotonic, in milliseconds.
+/// Assigns the queued pins to holders, and collects the results. It supervises the exports whose
+/// first pin is in a range of this server, also those of an earlier holder. Times are monotonic, in
+/// milliseconds.
 ///
 /// Not thread-safe.
 final class ExportDispatcher {
   private static final Logger LOG = System.getLogger(ExportDispatcher.class.getName());
 
-  /// Each export reserves memory on a server. At most one of them belongs to the backfill.
+  /// The exports that one server supervises. Each reserves memory on a server, and at most one of
+  /// them belongs to the backfill.
   private static final int RUNNING_MAX = 4;
 
   private static final Duration PEER_PAUSE = Duration.ofSeconds(5);
   private static final Duration FAILED_RETRY_MAX = Duration.ofSeconds(30);
   private static final Duration REJECTED_RETRY_MAX = Duration.ofMinutes(10);
   private static final long LARGE_MILLIS = Duration.ofMinutes(6).toMillis();
+  private static final long LIST_MILLIS_PER_SERVER = 400;
   private static final Result TIMED_OUT = Result.failure("the export timed out");
 
   private record Started(String id, long at) {}
@@ -48,7 +52,7 @@ final class ExportDispatcher {
   private final ContentArchive archive;
   private final ExportSlots slots;
   private final ExportQueue queue;
-  private final ExportFinder finder;
+
   private final ExportBatches batches;
   private final Seldom throttle = new Seldom();
   private final Map<String, Started> started = new HashMap<>();
@@ -58,43 +62,59 @@ final class ExportDispatcher {
   private final Set<String> failing = new HashSet<>();
 
   private @Nullable Instant progressed;
+  private List<ExportFinder> finders = List.of();
+  private double share = 1;
+
+  /// The slots of all peers, which are listed less often the more servers do so.
+  private Map<String, Slot> all = new TreeMap<>();
+
+  private long listDueAt = Long.MIN_VALUE;
 
   ExportDispatcher(
       Services services,
       ContentArchive archive,
       ExportSlots slots,
       ExportQueue queue,
-      ExportFinder finder,
-      ExportBatches batches,
-      @Nullable Instant progressed) {
+      ExportBatches batches) {
     this.services = services;
     this.archive = archive;
     this.slots = slots;
     this.queue = queue;
-    this.finder = finder;
+
     this.batches = batches;
-    this.progressed = progressed;
   }
 
   /// Collects and starts exports, and returns the backlog.
-  ContentBackup.Backlog step(long now) {
-    Map<String, Slot> all = queue.entries().isEmpty() && started.isEmpty() ? Map.of() : slots.all();
+  ///
+  /// @param heldShare the fraction of all pins that the finders cover
+  ContentBackup.Backlog step(List<ExportFinder> held, double heldShare, long now) {
+    boolean acquired = !finders.containsAll(held);
+    finders = held;
+    share = heldShare;
+    if (acquired || (now >= listDueAt && !(queue.entries().isEmpty() && started.isEmpty()))) {
+      all = slots.all();
+      listDueAt = now + LIST_MILLIS_PER_SERVER * services.ranges().count();
+    } else {
+      started.keySet().forEach(peer -> all.put(peer, slots.get(peer)));
+    }
     Confirmations peers = services.peers().confirmations();
     Set<String> exporters = new HashSet<>();
     Map<String, Export> running = new HashMap<>();
-    all.forEach(
-        (peer, slot) -> {
+    Map.copyOf(all)
+        .forEach((peer, slot) -> {
           Export export = slot.export();
-          if (export != null && !collect(peer, slot, export, peers.isLive(peer), now)) {
+          if (export != null
+              && !(isOwn(export) && collect(peer, slot, export, peers.isLive(peer), now))) {
             running.put(peer, export);
           }
           if (peers.isLive(peer)) {
             exporters.add(peer);
           } else if (services.peers().find(peer) == null) {
             slots.remove(peer);
+            all.remove(peer);
           }
         });
-    started.keySet().retainAll(running.keySet());
+    started.keySet().removeIf(peer -> !running.containsKey(peer) || !isOwn(running.get(peer)));
     failing.retainAll(all.keySet());
     pausedUntil.values().removeIf(until -> until <= now);
     if (archive.isReady() && archive.isWritable()) {
@@ -103,7 +123,17 @@ final class ExportDispatcher {
     if (batches.isThrottled(now) && !queue.entries().isEmpty()) {
       progressed = services.clock().instant();
     }
-    return queue.review(exporters, progressed, finder.isScanning());
+    return queue.review(exporters, progressed, finders.stream().anyMatch(ExportFinder::isScanning));
+  }
+
+  private boolean isOwn(Export export) {
+    return export.pins().keySet().stream()
+        .limit(1)
+        .allMatch(cid -> finders.stream().anyMatch(finder -> finder.contains(cid)));
+  }
+
+  private void refresh(List<Cid> cids, long now) {
+    finders.forEach(finder -> finder.refresh(cids, now));
   }
 
   /// Returns whether an export has ended.
@@ -143,9 +173,9 @@ final class ExportDispatcher {
       }
     }
     // The manifests list only some owners, and others may have joined during the export.
-    finder.refresh(
-        export.pins().keySet().stream().filter(cid -> queue.get(cid) == null).toList(), now);
+    refresh(export.pins().keySet().stream().filter(cid -> queue.get(cid) == null).toList(), now);
     slots.clear(peer, export.id());
+    all.put(peer, Slot.IDLE);
     return true;
   }
 
@@ -163,7 +193,8 @@ final class ExportDispatcher {
       queue.remove(entry.cid);
       progressed = services.clock().instant();
       if (entry.backfill) {
-        batches.charge(copy.bytes(), startedAt);
+        // The servers divide the backfill's rate.
+        batches.charge((long) ((double) copy.bytes() / share), startedAt);
       }
     } else if (rejection != null) {
       entry.batchMax = result.error().isEmpty() ? entry.batchMax : 1;
@@ -215,7 +246,7 @@ final class ExportDispatcher {
 
   private void start(String peer, List<Entry> batch, long now) {
     // A pin may have been denied, or stored under its other CID version.
-    finder.refresh(batch.stream().map(entry -> entry.cid).toList(), now);
+    refresh(batch.stream().map(entry -> entry.cid).toList(), now);
     Map<Cid, PinMode> pins = new LinkedHashMap<>();
     for (Entry entry : batch) {
       if (entry.equals(queue.get(entry.cid)) && entry.holders.contains(peer)) {
@@ -224,9 +255,12 @@ final class ExportDispatcher {
     }
     if (!pins.isEmpty()) {
       Export export = new Export(UUID.randomUUID().toString(), pins);
-      slots.start(peer, export, ExportBatches.timeout(batch));
-      started.put(peer, new Started(export.id(), now));
-      services.work().requestHeartbeat(peer);
+      if (slots.start(peer, export, ExportBatches.timeout(batch))) {
+        started.put(peer, new Started(export.id(), now));
+        services.work().requestHeartbeat(peer);
+      } else {
+        all.put(peer, slots.get(peer));
+      }
     }
   }
 

@@ -6,10 +6,10 @@ import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinMode;
 import dev.pinfold.model.PlacementStatus;
+import dev.pinfold.pins.KeyRange;
 import dev.pinfold.pins.PinBatches;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.background.FeedFollower;
-import dev.pinfold.pins.background.KeyRange;
 import dev.pinfold.pins.background.Listing;
 import dev.pinfold.pins.background.Pacer;
 import dev.pinfold.pins.background.Walk;
@@ -17,19 +17,19 @@ import dev.pinfold.pins.service.Services;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// Fills the [ExportQueue] from the change feed, the archive's list of damaged pins, and passes
-/// over all pins. It compares each pin with the archive, so nothing else records what is backed up.
-/// It also adds new owners to the archive's index.
+/// Fills the [ExportQueue] with the pins of one range, from the change feed, and passes over all
+/// pins. It compares each pin with the archive, so nothing else records what is backed up. It also
+/// adds new owners to the archive's index.
 ///
 /// Not thread-safe.
 final class ExportFinder {
-  private static final int DAMAGED_MAX = 1_000;
-  private static final long DAMAGED_MILLIS = 5_000;
 
   /// A pass reads at most this many pages per call.
   private static final int PASS_PAGES = 20;
@@ -48,54 +48,48 @@ final class ExportFinder {
   /// Limits a size that a host has reported, so that no sum overflows.
   private static final long BYTES_MAX = 1L << 44;
 
-  /// Where the next holder of the lease continues.
-  ///
-  /// @param position in the change feed of `timeline`
-  /// @param scan see [Walk#position]
-  record Progress(String timeline, long position, String scan) {}
-
   private final Services services;
   private final PinStore store;
+  private final KeyRange range;
   private final ContentArchive archive;
   private final ExportQueue queue;
   private final Instant created;
-  private final Walk<Pin> pass;
+
   private final FeedFollower<Pin> follower;
   private long generation;
   private boolean behind;
   private long passEndedAt;
-  private long damagedDueAt;
 
-  ExportFinder(Services services, ContentArchive archive, ExportQueue queue, Progress start) {
+  ExportFinder(Services services, ContentArchive archive, ExportQueue queue, KeyRange range) {
+    this.range = range;
     this.services = services;
     this.store = services.store();
     this.archive = archive;
     this.queue = queue;
     this.created = services.clock().instant();
     this.generation = archive.generation();
-    Listing<Pin> pins = Listing.pins(store, KeyRange.ALL);
+    Listing<Pin> pins = Listing.pins(store, range);
     Listing<Pin> announced =
         (after, max) -> {
           if (after == null) {
-            queue.passStarted();
+            queue.passStarted(range);
           }
           return pins.read(after, max);
         };
-    this.pass =
+    Walk<Pin> pass =
         new Walk<>(store, announced, Walk.PAGE, services.clock())
-            .limitedBy(new Pacer.Budget(services.clock()))
-            .resume(start.scan());
-    boolean known = start.timeline().equals(store.history()) && start.position() >= 0;
+            .limitedBy(new Pacer.Budget(services.clock()));
+    // The pass finds the pins that the previous holder had in its queue.
     this.follower =
-        new FeedFollower<>(store, KeyRange.ALL, pass, services.clock())
-            .startAt(known ? start.position() : store.lastChange());
-    // The queue of the previous holder is lost, so a resumed pass is followed by a whole one.
-    follower.rescan();
+        new FeedFollower<>(store, range, pass, services.clock()).startAt(store.lastChange());
   }
 
-  Progress progress() {
-    return new Progress(
-        store.history(), Math.min(follower.number(), queue.position()), pass.position());
+  KeyRange range() {
+    return range;
+  }
+
+  boolean contains(Cid cid) {
+    return range.level() == 0 || range.contains(store.keyOf(cid));
   }
 
   boolean isScanning() {
@@ -110,24 +104,18 @@ final class ExportFinder {
     }
     Instant recently = services.clock().instant().minus(NEW);
     behind =
-        follower.follow(
-            changes ->
-                examine(
-                    changes.stream().map(PinStore.PinChange::cid).distinct().toList(),
-                    pin -> hasReplicaBefore(pin, recently),
-                    now));
+        follower.follow(changes ->
+            examine(
+                PinBatches.changed(store, changes), pin -> hasReplicaBefore(pin, recently), now));
     return behind;
   }
 
-  /// Looks for damaged copies, and continues the pass.
+  /// Continues the pass.
   void search(long now) {
-    if (now >= damagedDueAt) {
-      refresh(archive.damaged(DAMAGED_MAX), now);
-      damagedDueAt = now + DAMAGED_MILLIS;
-    }
+
     long current = archive.generation();
     passEndedAt = follower.isScanning() ? now : passEndedAt;
-    Duration interval = queue.hasDropped() ? PASS_INTERVAL_AFTER_DROP : PASS_INTERVAL;
+    Duration interval = queue.hasDropped(range) ? PASS_INTERVAL_AFTER_DROP : PASS_INTERVAL;
     if (current != generation || now - passEndedAt >= interval.toMillis()) {
       follower.rescan();
     }
@@ -149,23 +137,26 @@ final class ExportFinder {
             each -> each.status() == PlacementStatus.PINNED && each.observed().isBefore(time));
   }
 
-  /// Reads pins again, and adds them to the queue or removes them.
-  void refresh(List<Cid> cids, long now) {
-    examine(cids, _ -> false, now);
+  /// Reads those of some pins again that are in the range, and adds them to the queue or removes
+  /// them.
+  void refresh(List<Cid> some, long now) {
+    List<Cid> cids = some.stream().filter(this::contains).toList();
+    Map<Cid, @Nullable Pin> pins = new LinkedHashMap<>();
+    cids.forEach(cid -> pins.put(cid, null));
+    pins.putAll(PinBatches.byCid(store, cids));
+    examine(pins, _ -> false, now);
   }
 
-  private void examine(List<Cid> cids, Predicate<Pin> backfill, long now) {
-    List<@Nullable Pin> pins = PinBatches.abridged(store, cids);
-    for (int i = 0; i < cids.size(); i++) {
-      Pin pin = pins.get(i);
+  private void examine(Map<Cid, @Nullable Pin> pins, Predicate<Pin> backfill, long now) {
+    pins.forEach((cid, pin) -> {
       if (pin == null) {
-        queue.remove(cids.get(i));
-      } else if (backfill.test(pin) && !queue.hasRoom(true) && queue.get(pin.cid()) == null) {
+        queue.remove(cid);
+      } else if (backfill.test(pin) && !queue.hasRoom(true) && queue.get(cid) == null) {
         follower.rescan();
       } else {
         examine(pin, backfill.test(pin), now);
       }
-    }
+    });
   }
 
   private void examine(Pin pin, boolean backfill, long now) {
@@ -181,7 +172,7 @@ final class ExportFinder {
       return;
     }
     ExportQueue.Entry entry =
-        queue.add(pin.cid(), mode, backfill, follower.number(), services.clock().instant(), now);
+        queue.add(pin.cid(), range, mode, backfill, services.clock().instant(), now);
     entry.holders = holders;
     entry.bytes = Math.min(pin.size(), BYTES_MAX);
   }

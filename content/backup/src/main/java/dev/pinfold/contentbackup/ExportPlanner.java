@@ -1,34 +1,40 @@
 package dev.pinfold.contentbackup;
 
+import dev.pinfold.base.Interval;
 import dev.pinfold.base.SteadyClock;
+import dev.pinfold.contentbackup.ContentBackup.Backlog;
 import dev.pinfold.contentbackup.archive.ContentArchive;
-import dev.pinfold.pins.background.Lease;
+import dev.pinfold.model.Cid;
+import dev.pinfold.pins.background.Duty;
+import dev.pinfold.pins.background.PerRange;
+import dev.pinfold.pins.background.Ranges;
 import dev.pinfold.pins.service.Services;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.Objects;
-import java.util.UUID;
-import org.jspecify.annotations.Nullable;
+import java.util.List;
+import java.util.stream.Stream;
 
-/// Runs the [ExportFinder] and the [ExportDispatcher] while this server has the lease. A starting
-/// server takes it at once. Two holders can overlap, which at worst exports a pin twice.
+/// Runs an [ExportFinder] for each range of this server, and one [ExportDispatcher] for all of
+/// them. Two holders of a range can overlap, which at worst exports a pin twice.
 ///
 /// Not thread-safe, except for [#backlog].
 final class ExportPlanner {
-  private static final long ROUND_MILLIS = 500;
 
-  private record Term(ExportFinder finder, ExportDispatcher dispatcher) {}
+  private static final long ROUND_MILLIS = 500;
+  private static final int DAMAGED_MAX = 1_000;
+  private static final Ranges.Topic<Report> TOPIC = new Ranges.Topic<>("content", Report.class);
+
+  /// @param share the fraction of all pins that the backlog covers
+  private record Report(Backlog backlog, double share) {}
 
   private final Services services;
   private final ContentArchive archive;
-  private final ContentBackup.Settings settings;
-  private final ExportSlots slots;
-  private final Lease<PlannerRecord> lease;
+  private final Ranges ranges;
+  private final PerRange<ExportFinder> finders;
+  private final ExportDispatcher dispatcher;
   private final InstantSource timer;
-  private volatile ContentBackup.Backlog backlog = PlannerRecord.NONE.backlog();
-  private long writes;
-  private @Nullable Term term;
-
+  private final Interval damageChecks;
+  private volatile Report own = new Report(Backlog.NONE, 0);
   private long roundDueAt;
 
   /// A remote store is polled less often while no pin is waiting.
@@ -41,29 +47,29 @@ final class ExportPlanner {
       ExportSlots slots) {
     this.services = services;
     this.archive = archive;
-    this.settings = settings;
-    this.slots = slots;
+    this.ranges = services.ranges();
     this.timer = SteadyClock.timer(services.clock());
-    this.lease =
-        new Lease<>(
-                Lease.slot(PlannerRecord.TABLE, services.registry(), "planner"),
-                UUID.randomUUID().toString(),
-                this::renew,
-                services.clock(),
-                Duration.ofSeconds(30))
-            .preempt();
+    this.damageChecks = new Interval(services.clock(), Duration.ofSeconds(5));
+    ExportQueue queue = new ExportQueue();
+    this.finders =
+        new PerRange<>(
+            ranges,
+            Duty.CONTENT_BACKUP,
+            range -> new ExportFinder(services, archive, queue, range),
+            finder -> queue.remove(finder.range()));
+    this.dispatcher =
+        new ExportDispatcher(
+            services, archive, slots, queue, new ExportBatches(settings.backfillBytesPerSecond()));
+    ranges.publish(TOPIC, () -> own);
   }
 
-  ContentBackup.Backlog backlog() {
-    return backlog;
-  }
-
-  private PlannerRecord renew(String holder, @Nullable PlannerRecord stored) {
-    PlannerRecord last = Objects.requireNonNullElse(stored, PlannerRecord.NONE);
-    String stamp = holder + "/" + ++writes;
-    return term != null && last.holder().equals(holder)
-        ? PlannerRecord.of(stamp, term.finder().progress(), backlog)
-        : PlannerRecord.of(stamp, last.progress(), last.backlog());
+  /// Returns the backlog of all servers.
+  Backlog backlog() {
+    List<Report> reports = Stream.concat(Stream.of(own), ranges.others(TOPIC).stream()).toList();
+    boolean unheld = reports.stream().mapToDouble(Report::share).sum() < 1;
+    return reports.stream()
+        .map(Report::backlog)
+        .reduce(unheld ? Backlog.UNKNOWN : Backlog.NONE, Backlog::plus);
   }
 
   boolean step() {
@@ -71,8 +77,12 @@ final class ExportPlanner {
     if (now < idleUntil) {
       return false;
     }
-    boolean more = advance(now);
-    boolean idle = !more && (term == null || (backlog.pins() == 0 && !backlog.scanning()));
+    boolean more = finders.step(finder -> finder.followFeed(now));
+    if (now >= roundDueAt) {
+      roundDueAt = now + ROUND_MILLIS;
+      round(List.copyOf(finders.refresh().values()), now);
+    }
+    boolean idle = !more && own.backlog().pins() == 0 && !own.backlog().scanning();
     idleUntil =
         idle && services.store().isShared()
             ? now + services.store().idlePollInterval().toMillis()
@@ -80,42 +90,13 @@ final class ExportPlanner {
     return more;
   }
 
-  private boolean advance(long now) {
-    Lease.Claim claim = lease.claim();
-    PlannerRecord stored = Objects.requireNonNullElse(lease.last(), PlannerRecord.NONE);
-    if (claim != Lease.Claim.KEPT) {
-      term = null;
-      backlog = stored.backlog();
+  private void round(List<ExportFinder> held, long now) {
+    if (!held.isEmpty() && damageChecks.take()) {
+      List<Cid> damaged = archive.damaged(DAMAGED_MAX);
+      held.forEach(finder -> finder.refresh(damaged, now));
     }
-    if (claim == Lease.Claim.DENIED) {
-      return false;
-    }
-    Term current = term == null ? begin(stored) : term;
-    term = current;
-    boolean more = current.finder().followFeed(now);
-    if (now >= roundDueAt) {
-      roundDueAt = now + ROUND_MILLIS;
-      current.finder().search(now);
-      backlog = current.dispatcher().step(now);
-      if (!backlog.equals(stored.backlog())) {
-        lease.publish();
-      }
-    }
-    return more;
-  }
-
-  private Term begin(PlannerRecord stored) {
-    ExportQueue queue = new ExportQueue();
-    ExportFinder finder = new ExportFinder(services, archive, queue, stored.progress());
-    return new Term(
-        finder,
-        new ExportDispatcher(
-            services,
-            archive,
-            slots,
-            queue,
-            finder,
-            new ExportBatches(settings.backfillBytesPerSecond()),
-            backlog.progressed()));
+    held.forEach(finder -> finder.search(now));
+    double share = held.stream().mapToDouble(finder -> finder.range().share()).sum();
+    own = new Report(dispatcher.step(held, share, now), share);
   }
 }

@@ -3,10 +3,12 @@ package dev.pinfold.contentbackup;
 import dev.pinfold.base.Backoff;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.PinMode;
+import dev.pinfold.pins.KeyRange;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -35,11 +37,11 @@ final class ExportQueue {
     final Instant found;
     final long queuedAt;
 
-    /// The position from which the change feed yields this pin again.
-    final long position;
+    final KeyRange range;
 
     /// 0 if it is unknown.
     long bytes;
+
     List<String> holders = List.of();
     int timeouts;
 
@@ -53,15 +55,17 @@ final class ExportQueue {
 
     /// The holders that have failed since all of them last had a turn.
     private List<String> failed = List.of();
+
     private long retryAt;
     private boolean unverifiable;
     private @Nullable String error;
 
-    private Entry(Cid cid, PinMode mode, boolean backfill, long position, Instant found, long now) {
+    private Entry(
+        Cid cid, KeyRange range, PinMode mode, boolean backfill, Instant found, long now) {
       this.cid = cid;
       this.mode = mode;
       this.backfill = backfill;
-      this.position = position;
+      this.range = range;
       this.found = found;
       this.queuedAt = now;
     }
@@ -95,6 +99,13 @@ final class ExportQueue {
     long withoutExporter;
     long unverifiable;
 
+    void add(Totals other) {
+      pins += other.pins;
+      bytes += other.bytes;
+      withoutExporter += other.withoutExporter;
+      unverifiable += other.unverifiable;
+    }
+
     void add(Entry entry, boolean exportable) {
       if (entry.unverifiable) {
         unverifiable++;
@@ -107,10 +118,9 @@ final class ExportQueue {
   }
 
   private final Map<Cid, Entry> entries = new LinkedHashMap<>();
-  private Totals dropped = new Totals();
+  private final Map<KeyRange, Totals> dropped = new HashMap<>();
   private int newPins;
   private int backfillPins;
-  private long position = Long.MAX_VALUE;
 
   Collection<Entry> entries() {
     return entries.values();
@@ -125,10 +135,10 @@ final class ExportQueue {
   }
 
   /// Returns the entry of a pin, and creates it if the pin or its mode is new.
-  Entry add(Cid cid, PinMode mode, boolean backfill, long feedPosition, Instant found, long now) {
+  Entry add(Cid cid, KeyRange range, PinMode mode, boolean backfill, Instant found, long now) {
     Entry entry = entries.get(cid);
     if (entry == null || entry.mode != mode) {
-      entry = new Entry(cid, mode, backfill, feedPosition, found, now);
+      entry = new Entry(cid, range, mode, backfill, found, now);
       entries.put(cid, entry);
       count(entry);
     }
@@ -140,7 +150,6 @@ final class ExportQueue {
       backfillPins++;
     } else {
       newPins++;
-      position = Math.min(position, entry.position);
     }
   }
 
@@ -148,18 +157,19 @@ final class ExportQueue {
     entries.remove(cid);
   }
 
-  /// Returns the position in the change feed before the oldest new pin that is not blocked.
-  long position() {
-    return position;
+  /// Removes the pins of a range that has moved to another server.
+  void remove(KeyRange range) {
+    entries.values().removeIf(entry -> entry.range.equals(range));
+    dropped.remove(range);
   }
 
   /// Returns whether blocked pins were dropped, which only another pass finds again.
-  boolean hasDropped() {
-    return dropped.pins > 0;
+  boolean hasDropped(KeyRange range) {
+    return dropped.getOrDefault(range, new Totals()).pins > 0;
   }
 
-  void passStarted() {
-    dropped = new Totals();
+  void passStarted(KeyRange range) {
+    dropped.remove(range);
   }
 
   /// Counts the entries, and drops the blocked ones beyond the limit.
@@ -173,14 +183,13 @@ final class ExportQueue {
     int blocked = 0;
     newPins = 0;
     backfillPins = 0;
-    position = Long.MAX_VALUE;
     for (Iterator<Entry> all = entries.values().iterator(); all.hasNext(); ) {
       Entry entry = all.next();
       boolean exportable = !Collections.disjoint(exporters, entry.holders);
       if (exportable && !entry.unverifiable && entry.failures < BLOCKED_AFTER_FAILURES) {
         count(entry);
       } else if (++blocked > WINDOW) {
-        dropped.add(entry, exportable);
+        dropped.computeIfAbsent(entry.range, _ -> new Totals()).add(entry, exportable);
         all.remove();
         continue;
       }
@@ -194,14 +203,15 @@ final class ExportQueue {
       writeError = entry.targetFailed ? entry.error : writeError;
       unverifiableReason = entry.unverifiable ? entry.error : unverifiableReason;
     }
+    dropped.values().forEach(kept::add);
     return new ContentBackup.Backlog(
-        kept.pins + dropped.pins,
-        kept.bytes + dropped.bytes,
+        kept.pins,
+        kept.bytes,
         oldest,
         progressed,
         scanning,
-        kept.withoutExporter + dropped.withoutExporter,
-        kept.unverifiable + dropped.unverifiable,
+        kept.withoutExporter,
+        kept.unverifiable,
         error,
         writeError,
         unverifiableReason);

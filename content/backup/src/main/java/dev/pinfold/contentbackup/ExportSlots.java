@@ -107,8 +107,14 @@ final class ExportSlots {
     return slots;
   }
 
-  void start(String peer, Export export, Duration timeout) {
-    change(peer, "", _ -> new Slot(export, timeout, null));
+  Slot get(String peer) {
+    return decode(TABLE.getOrDefault(registry, peer));
+  }
+
+  /// Returns false if the peer has another export.
+  boolean start(String peer, Export export, Duration timeout) {
+    Stored stored = change(peer, "", _ -> new Slot(export, timeout, null));
+    return stored != null && stored.export.equals(export.id());
   }
 
   /// Records the result of an export, unless it has one.
@@ -128,8 +134,8 @@ final class ExportSlots {
   }
 
   /// Changes a slot that has the export with this id, or no export if the id is empty.
-  private void change(String peer, String id, UnaryOperator<Slot> edit) {
-    TABLE.update(
+  private @Nullable Stored change(String peer, String id, UnaryOperator<Slot> edit) {
+    return TABLE.update(
         registry,
         peer,
         old -> old != null && old.export.equals(id) ? encode(edit.apply(decode(old))) : old);

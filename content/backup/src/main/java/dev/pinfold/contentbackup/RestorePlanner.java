@@ -9,6 +9,7 @@ import dev.pinfold.model.PinIntent;
 import dev.pinfold.model.Placement;
 import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.pins.Confirmations;
+import dev.pinfold.pins.KeyRange;
 import dev.pinfold.pins.PinBatches;
 import dev.pinfold.pins.background.Walk;
 import dev.pinfold.pins.health.PinHealth;
@@ -28,8 +29,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// Gives a live peer work for each backed-up pin that has no live replica and that no peer would
-/// fetch otherwise. It reads one page of the unavailable or pending pins per second. Its commands
-/// are safe to repeat, so every server that counts health runs it.
+/// fetch otherwise. It reads one page of the unavailable or pending pins of its range per second.
 ///
 /// Not thread-safe.
 final class RestorePlanner {
@@ -43,6 +43,7 @@ final class RestorePlanner {
   private static final int IN_FLIGHT_MAX = 5_000;
 
   private final Services services;
+  private final KeyRange range;
   private final ContentArchive archive;
   private final RestoreSource source;
   private final Walk<Cid> unavailable;
@@ -52,7 +53,8 @@ final class RestorePlanner {
   private @Nullable Instant readySince;
   private int inFlight;
 
-  RestorePlanner(Services services, ContentArchive archive, RestoreSource source) {
+  RestorePlanner(Services services, ContentArchive archive, RestoreSource source, KeyRange range) {
+    this.range = range;
     this.services = services;
     this.archive = archive;
     this.source = source;
@@ -85,7 +87,7 @@ final class RestorePlanner {
 
   private Walk<Cid> walk(PinHealth health) {
     return new Walk<>(
-        services.store(), services.health().listing(health), Walk.PAGE, services.clock());
+        services.store(), services.health().listing(health, range), Walk.PAGE, services.clock());
   }
 
   private void visit(List<Cid> cids, Instant ready, Instant now) {
@@ -104,16 +106,15 @@ final class RestorePlanner {
       assigned.values().removeIf(each -> each.status().intent() != PinIntent.HELD);
       assigned.values().removeIf(PlacementRules::isSuspended);
       if (assigned.keySet().stream().allMatch(peer -> isGone(peer, now))
-          && inFlight < IN_FLIGHT_MAX) {
+          && inFlight < Math.ceilDiv(IN_FLIGHT_MAX, 1 << range.level())) {
         stranded.add(pin);
       }
       assigned.keySet().removeIf(peer -> !peers.isLive(peer));
-      assigned.forEach(
-          (peer, placement) -> {
-            if (needsRetry(placement, ready, now)) {
-              failed.computeIfAbsent(peer, _ -> new ArrayList<>()).add(pin.cid());
-            }
-          });
+      assigned.forEach((peer, placement) -> {
+        if (needsRetry(placement, ready, now)) {
+          failed.computeIfAbsent(peer, _ -> new ArrayList<>()).add(pin.cid());
+        }
+      });
       if (assigned.values().stream().anyMatch(each -> each.attempts() == 0 && each.due() != null)) {
         inFlight++;
       }

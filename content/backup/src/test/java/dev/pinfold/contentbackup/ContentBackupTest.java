@@ -304,7 +304,7 @@ class ContentBackupTest {
   }
 
   @Test
-  void anotherServerCompletesARunningExportAndSharesTheBacklog() {
+  void anotherServerCompletesARunningExport() {
     pin(1);
     Offer offer = awaitOffer();
     ContentBackup former = backup;
@@ -315,7 +315,7 @@ class ContentBackupTest {
 
     former.step();
     assertEquals(0, backup.backlog().pins());
-    assertEquals(backup.backlog(), former.backlog());
+    assertEquals(0, former.backlog().pins());
   }
 
   @Test
@@ -413,16 +413,10 @@ class ContentBackupTest {
       PinSpec spec = PinSpec.DEFAULT.toBuilder().replication(factor, factor).build();
       Objects.requireNonNull(services.pins().want(owner, Wish.of(cid, spec, true)).pin())
           .placements()
-          .forEach(
-              (peer, placement) ->
-                  pinned.add(
-                      new Command.Acknowledge(
-                          cid,
-                          peer,
-                          placement.epoch(),
-                          Command.Observation.PINNED,
-                          "",
-                          BLOCK_BYTES)));
+          .forEach((peer, placement) ->
+              pinned.add(
+                  new Command.Acknowledge(
+                      cid, peer, placement.epoch(), Command.Observation.PINNED, "", BLOCK_BYTES)));
     }
     services.work().acknowledge(pinned);
     return pinned.getLast().cid();

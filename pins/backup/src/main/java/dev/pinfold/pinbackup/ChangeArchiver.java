@@ -1,43 +1,85 @@
 package dev.pinfold.pinbackup;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.pinfold.backup.Archive;
 import dev.pinfold.backup.ChangeArchive;
 import dev.pinfold.backup.ClockSetbacks;
 import dev.pinfold.backup.ExportWriter;
+import dev.pinfold.backup.RangeSegment;
 import dev.pinfold.base.ErrorCodes;
+import dev.pinfold.base.Interval;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.cql.pins.ChangeHistory;
+import dev.pinfold.pins.KeyRange;
+import dev.pinfold.pins.background.Duty;
+import dev.pinfold.pins.background.Ranges;
 import dev.pinfold.pins.move.Backend;
 import dev.pinfold.pins.service.RestoreMark;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BinaryOperator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Archives the changes of a keyspace while this server holds the lease for that. The other servers
-/// only read the progress.
+/// Archives the changes of a keyspace. The holder of each range stores its changes, and publishes
+/// their [RangeProgress]. The server with the archive's lease appends them once all ranges have
+/// reached a number. If that server has all ranges, it appends the changes directly.
 ///
-/// One thread runs the steps; any thread may read the head.
+/// One thread runs [#step] and [#finish]; the other methods are thread-safe.
 public final class ChangeArchiver {
   private static final Logger LOG = LoggerFactory.getLogger(ChangeArchiver.class);
 
+  /// The objects that a range may be ahead of the archive.
+  private static final int AHEAD_MAX = 16;
+
+  /// @param origin identifies the archive that has the objects; 0 if none has been read
+  private record Report(long origin, List<RangeProgress> ranges) {}
+
+  private static final Ranges.Topic<Report> REPORTS =
+      new Ranges.Topic<>("change-archive", Report.class);
+
   private final ChangeHistory history;
+  private final Ranges ranges;
   private final ChangeArchive changes;
   private final ClockSetbacks setbacks;
   private final ExportWriter owner;
   private final ExportWriter lease;
+  private final Map<KeyRange, RangeProgress> own = new ConcurrentHashMap<>();
+
+  /// After a failure, this server leaves its ranges to the others until this is due.
+  private final Interval standby;
+
+  @GuardedBy("this")
   private ExportWriter.@Nullable Turn turn;
+
   private volatile ChangeArchive.@Nullable Head head;
 
   public ChangeArchiver(
-      ChangeHistory history, Archive archive, String holder, Duration lease, Clock clock) {
+      ChangeHistory history,
+      Ranges ranges,
+      Archive archive,
+      String holder,
+      Duration lease,
+      Clock clock) {
     this.history = history;
+    this.ranges = ranges;
     this.setbacks = new ClockSetbacks(archive, clock);
     this.changes = new ChangeArchive(archive);
     this.owner = new ExportWriter(archive, holder, lease, clock);
     this.lease = new ExportWriter(archive.within("change-writer"), holder, lease, clock);
+    this.standby = new Interval(clock, lease);
+    ranges.publish(REPORTS, () -> new Report(origin(), List.copyOf(own.values())));
+    ranges.offer(Duty.CHANGE_ARCHIVE, true);
   }
 
   /// Returns the progress as of the last step, or null if nothing is archived.
@@ -45,61 +87,189 @@ public final class ChangeArchiver {
     return head;
   }
 
-  /// Archives all settled changes. A server that fails releases the lease to the others.
+  /// Stores the settled changes of this server's ranges. A server that fails releases the lease and
+  /// its ranges to the others.
   public void step(Backend store) throws IOException {
-    String database = store.pins().history();
     boolean archived = false;
     try {
+      List<KeyRange> held = ranges.held(Duty.CHANGE_ARCHIVE);
+      own.keySet().retainAll(held);
+      boolean alone = !store.pins().isUpgraded() || held.equals(ranges.all()) || isDisputed();
+      if (!lead(store, alone) || !alone) {
+        long target = history.settled();
+        for (KeyRange range : held) {
+          write(range, target);
+        }
+        join(true);
+      }
+      archived = true;
+    } finally {
+      if (!archived) {
+        standby.restart();
+        release();
+      }
+      ranges.standBy(Duty.CHANGE_ARCHIVE, !standby.isDue());
+    }
+  }
+
+  private long origin() {
+    ChangeArchive.Head at = head;
+    return at == null ? 0 : at.origin();
+  }
+
+  /// Returns whether a server writes to another archive, as during a change of `backup.to`.
+  private boolean isDisputed() {
+    long origin = origin();
+    return origin != 0
+        && ranges.others(REPORTS).stream()
+            .anyMatch(report -> report.origin() != 0 && report.origin() != origin);
+  }
+
+  /// Archives the remaining changes of all ranges, unless another server has the lease.
+  public void finish(Backend store) throws IOException {
+    try {
+      lead(store, true);
+    } finally {
+      release();
+    }
+  }
+
+  /// Reads the head, and returns whether this server has the lease.
+  ///
+  /// @param directly whether it then archives all settled changes
+  private synchronized boolean lead(Backend store, boolean directly) throws IOException {
+    String database = store.pins().history();
+    try {
       owner.claim(database);
-      head = changes.head();
+      ChangeArchive.Head known = changes.head();
+      head = known;
       ExportWriter.Turn held = turn == null ? lease.takeTurn(database) : turn;
       if (turn == null) {
         LOG.info("this server is now archiving the changes of the keyspace");
       }
       turn = held;
-      catchUp(held, new RestoreMark(store.registry()).last());
-      archived = true;
+      held.requireHeld();
+      long target = history.settled();
+      setbacks.note(ChangeArchive.timeOf(target));
+      // A restored snapshot keeps the identity of its keyspace, but has undone archived changes.
+      RestoreMark.Restore restore = new RestoreMark(store.registry()).last();
+      long restored = restore == null ? 0 : ChangeArchive.numberOf(restore.moment());
+      ChangeArchive.Head at =
+          known == null || known.origin() < restored ? changes.restart(target) : known;
+      head = at;
+      if (directly) {
+        own.clear();
+        catchUp(held, at, target);
+      }
+      return true;
     } catch (ProblemException e) {
       if (!e.problem().code().equals(ErrorCodes.BACKUP_IN_USE)) {
         throw e;
       }
       LOG.debug("another server is archiving the changes");
-    } finally {
-      if (!archived) {
-        release();
-      }
+      release();
+      return false;
     }
   }
 
-  private void catchUp(ExportWriter.Turn held, RestoreMark.@Nullable Restore restore)
+  private void catchUp(ExportWriter.Turn held, ChangeArchive.Head from, long target)
       throws IOException {
-    long target = history.settled();
-    setbacks.note(ChangeArchive.timeOf(target));
-    ChangeArchive.Head known = head;
-    // A restored snapshot keeps the identity of its keyspace, but has undone archived changes.
-    long restored = restore == null ? 0 : ChangeArchive.numberOf(restore.moment());
-    ChangeArchive.Head at =
-        known == null || known.origin() < restored ? changes.restart(target) : known;
+    ChangeArchive.Head at = from;
     try {
       while (at.covered() < target) {
         held.requireHeld();
-        at = changes.append(at, target, (after, sink) -> history.read(after, target, sink));
+        at = changes.append(at, target, source(KeyRange.ALL, target));
         head = at;
       }
     } catch (ProblemException e) {
-      if (!e.problem().code().equals(ErrorCodes.CHANGES_GONE)) {
-        throw e;
-      }
-      LOG.warn(
-          "the changes after {} can no longer be archived: {}; a full backup follows",
-          ChangeArchive.timeOf(at.covered()),
-          e.problem().message());
-      at = changes.restart(history.settled());
+      requireGone(e);
+      restart(at);
     }
-    head = at;
   }
 
-  public void release() {
+  private ChangeArchive.Source source(KeyRange range, long target) {
+    return (after, sink) -> history.read(range, after, target, sink);
+  }
+
+  private static void requireGone(ProblemException e) {
+    if (!e.problem().code().equals(ErrorCodes.CHANGES_GONE)) {
+      throw e;
+    }
+  }
+
+  private void restart(ChangeArchive.Head at) {
+    LOG.warn(
+        "the changes after {} can no longer be archived, because the keyspace does not retain them; a full backup follows",
+        ChangeArchive.timeOf(at.covered()));
+    head = changes.restart(history.settled());
+  }
+
+  private void write(KeyRange range, long target) throws IOException {
+    ChangeArchive.Head at = head;
+    if (at == null) {
+      return;
+    }
+    RangeProgress start =
+        own.getOrDefault(range, RangeProgress.startingAt(range, at.covered())).from(at.covered());
+    List<RangeSegment> parts = new ArrayList<>(start.parts());
+    long covered = start.covered();
+    boolean gone = false;
+    try {
+      while (covered < target && parts.size() < AHEAD_MAX) {
+        covered =
+            changes.write(
+                range.level(), range.index(), covered, target, source(range, target), parts::add);
+      }
+    } catch (ProblemException e) {
+      requireGone(e);
+      gone = true;
+    }
+    own.put(range, new RangeProgress(range, start.after(), covered, gone, List.copyOf(parts)));
+  }
+
+  /// Appends what the holders of all ranges have stored, if this server has the lease. It sends no
+  /// request unless there are such changes.
+  public void join() {
+    join(false);
+  }
+
+  /// @param evenIfIdle whether to record that nothing has changed
+  private synchronized void join(boolean evenIfIdle) {
+    ChangeArchive.Head at = head;
+    if (turn == null || at == null || turn.isLost()) {
+      return;
+    }
+    Map<KeyRange, RangeProgress> furthest = new HashMap<>();
+    Stream.concat(
+            own.values().stream(),
+            ranges.others(REPORTS).stream()
+                .filter(report -> report.origin() == at.origin())
+                .flatMap(report -> report.ranges().stream()))
+        .filter(progress -> progress.continues(at.covered()))
+        .forEach(progress ->
+            furthest.merge(
+                progress.range(),
+                progress.from(at.covered()),
+                BinaryOperator.maxBy(Comparator.comparingLong(RangeProgress::covered))));
+    List<KeyRange> all = ranges.all();
+    furthest.keySet().retainAll(Set.copyOf(all));
+    if (furthest.values().stream()
+        .anyMatch(progress -> progress.gone() && progress.covered() == at.covered())) {
+      restart(at);
+    } else if (furthest.size() == all.size()) {
+      long last = furthest.values().stream().mapToLong(RangeProgress::covered).min().orElseThrow();
+      List<RangeSegment> parts =
+          furthest.values().stream()
+              .flatMap(progress -> progress.parts().stream())
+              .filter(part -> part.after() < last)
+              .toList();
+      if (last > at.covered() && (evenIfIdle || !parts.isEmpty())) {
+        head = changes.append(at, last, parts);
+      }
+    }
+  }
+
+  public synchronized void release() {
     ExportWriter.Turn held = turn;
     turn = null;
     if (held != null) {

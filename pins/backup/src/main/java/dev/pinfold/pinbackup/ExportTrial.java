@@ -2,6 +2,7 @@ package dev.pinfold.pinbackup;
 
 import dev.pinfold.backup.Archive;
 import dev.pinfold.backup.Export;
+import dev.pinfold.backup.ExportParts;
 import dev.pinfold.backup.Verification;
 import dev.pinfold.base.Disk;
 import dev.pinfold.base.ErrorCodes;
@@ -13,11 +14,12 @@ import dev.pinfold.documents.storage.StoreOptions;
 import dev.pinfold.documents.transaction.EngineOptions;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
+import dev.pinfold.pins.KeyRange;
 import dev.pinfold.pins.MovablePinStore;
 import dev.pinfold.pins.PinBatches;
 import dev.pinfold.pins.PinImage;
+import dev.pinfold.pins.Share;
 import dev.pinfold.pins.background.FeedFollower;
-import dev.pinfold.pins.background.KeyRange;
 import dev.pinfold.pins.documents.DocumentPinStore;
 import dev.pinfold.pins.documents.DocumentRegistry;
 import dev.pinfold.pins.move.Backend;
@@ -35,7 +37,9 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.LongConsumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Restores an export into a temporary embedded store, to verify it or to read single pins.
@@ -45,6 +49,10 @@ public record ExportTrial(Archive archive) {
 
   private static final int PAGE = 500;
   private static final int SUSPECTS_MAX = 100_000;
+
+  /// A larger backup is compared with its keyspace in one random range of at most this size.
+  public static final long COMPARED_MAX = 100_000_000;
+
   private static final StoreOptions SMALL = new StoreOptions(64 << 20, 16 << 20);
 
   /// A change can be committed this long after the time that it records.
@@ -56,11 +64,21 @@ public record ExportTrial(Archive archive) {
   /// @return the open database, which the caller closes
   public Database restore(KeyspacePoint point, Path directory, LongConsumer progress)
       throws IOException {
-    point.export().requireRoom(directory);
+    return restore(point, KeyRange.ALL, _ -> true, directory, progress);
+  }
+
+  private Database restore(
+      KeyspacePoint point,
+      KeyRange range,
+      Predicate<Cid> inRange,
+      Path directory,
+      LongConsumer progress)
+      throws IOException {
+    point.export().requireRoom(directory, range.share());
     Database database =
         Database.open(directory, DatabaseOptions.DEFAULT.with(EngineOptions.DEFAULT.with(SMALL)));
-    try (InputStream in = point.open(archive)) {
-      StateImport.run(in, backend(database), progress);
+    try (InputStream in = point.open(archive, new Share(range.index(), 1 << range.level()))) {
+      StateImport.sample(in, backend(database), inRange, progress);
       return database;
     } catch (IOException | RuntimeException e) {
       database.close();
@@ -84,17 +102,38 @@ public record ExportTrial(Archive archive) {
   public long run(
       KeyspacePoint point, Path scratch, @Nullable MovablePinStore live, LongConsumer progress)
       throws IOException {
+    ExportParts parts = ExportParts.of(archive, point.export());
+    int level = 0;
+    while (live != null
+        && parts != null
+        && 1 << level < parts.plan().parts()
+        && point.export().pins() >> level > COMPARED_MAX) {
+      level++;
+    }
+    return run(
+        point, KeyRange.of(ThreadLocalRandom.current().nextLong(), level), scratch, live, progress);
+  }
+
+  /// Verifies one range, which is [KeyRange#ALL] unless there is a live store.
+  public long run(
+      KeyspacePoint point,
+      KeyRange range,
+      Path scratch,
+      @Nullable MovablePinStore live,
+      LongConsumer progress)
+      throws IOException {
     Disk.deleteTree(scratch);
     Disk.makeDirectories(scratch);
-    try (Database database = restore(point, scratch, progress)) {
+    Predicate<Cid> inRange = cid -> live == null || range.contains(live.keyOf(cid));
+    try (Database database = restore(point, range, inRange, scratch, progress)) {
       Verification.check(database, _ -> stopIfInterrupted());
       MovablePinStore copy = backend(database).pins();
       if (live != null) {
         Export export = point.export();
         Instant included = point.complete();
-        for (List<Pin> page = PinBatches.page(live, null, PAGE);
+        for (List<Pin> page = PinBatches.page(live, range, null, PAGE);
             !page.isEmpty();
-            page = PinBatches.page(live, page.getLast().cid(), PAGE)) {
+            page = PinBatches.page(live, range, page.getLast().cid(), PAGE)) {
           compare(page, live, copy, included.minus(MARGIN));
         }
         findSurplus(live, copy, export.change(), included.minus(MARGIN));
@@ -168,11 +207,10 @@ public record ExportTrial(Archive archive) {
         FeedFollower.withoutScan(live, KeyRange.ALL, after, suspects::clear, Clock.systemUTC());
     while (!suspects.isEmpty()) {
       long position = feed.number();
-      feed.follow(
-          changes ->
-              changes.stream()
-                  .filter(change -> !change.at().isBefore(included))
-                  .forEach(change -> suspects.remove(change.cid())));
+      feed.follow(changes ->
+          changes.stream()
+              .filter(change -> !change.at().isBefore(included))
+              .forEach(change -> suspects.remove(change.cid())));
       if (!suspects.isEmpty() && (position >= end || feed.number() <= position)) {
         throw differs(suspects.iterator().next() + " is not in the keyspace");
       }

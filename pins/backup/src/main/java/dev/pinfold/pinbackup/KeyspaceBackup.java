@@ -12,6 +12,7 @@ import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.cql.pins.ChangeHistory;
+import dev.pinfold.pins.background.Ranges;
 import dev.pinfold.pins.clock.ConfirmedClock;
 import dev.pinfold.pins.move.Backend;
 import java.io.IOException;
@@ -32,9 +33,8 @@ import org.slf4j.LoggerFactory;
 
 /// Backs up the CQL store with full exports and archived changes, verifies them and prunes them.
 ///
-/// Every server of the keyspace runs this. The archive is their only shared state: its newest
-/// export and verification show what is due, and leases divide the work among the servers.
-/// Thread-safe.
+/// Every server of the keyspace runs this. The archive's newest export and verification show what
+/// is due, and leases and ranges divide the work among the servers. Thread-safe.
 public final class KeyspaceBackup implements RunningBackup {
 
   private static final Logger LOG = LoggerFactory.getLogger(KeyspaceBackup.class);
@@ -102,6 +102,7 @@ public final class KeyspaceBackup implements RunningBackup {
       String holder,
       Supplier<Backend> store,
       ChangeHistory history,
+      Ranges ranges,
       Archive archive,
       Clock clock,
       ConfirmedClock confirmed) {
@@ -113,7 +114,7 @@ public final class KeyspaceBackup implements RunningBackup {
     this.job =
         new ExportJob(
             archive, holder, config.lease(), clock, new KeyspaceContent(store, history, clock));
-    this.archiver = new ChangeArchiver(history, archive, holder, config.lease(), clock);
+    this.archiver = new ChangeArchiver(history, ranges, archive, holder, config.lease(), clock);
     this.interval =
         Collections.max(
             List.of(
@@ -133,6 +134,7 @@ public final class KeyspaceBackup implements RunningBackup {
     this.tasks =
         List.of(
             new BackupTask("exports", TICK, TICK.multipliedBy(2), this::step, () -> {}),
+            new BackupTask("ranges", TICK.multipliedBy(5), interval, archiver::join, () -> {}),
             new BackupTask("watch", TICK, PATIENCE, () -> log.update(status().alerts()), () -> {}));
   }
 
@@ -146,8 +148,7 @@ public final class KeyspaceBackup implements RunningBackup {
   }
 
   private void archiveLastChanges() throws IOException {
-    archiveChanges();
-    archiver.release();
+    archiver.finish(store.get());
   }
 
   private void step() throws InterruptedException {
@@ -170,7 +171,8 @@ public final class KeyspaceBackup implements RunningBackup {
     look();
     archiveFailure = null;
     ChangeArchive.Head head = archiver.head();
-    if (head != null && exporting.mayRun(config.lease())) {
+    // While a server of release 1.0.0 is running, it takes the full backups in its own format.
+    if (head != null && store.get().pins().isUpgraded() && exporting.mayRun(config.lease())) {
       exporting.run(() -> export(database, head));
     }
     if (isVerificationDue()) {
@@ -306,26 +308,25 @@ public final class KeyspaceBackup implements RunningBackup {
 
   private void verifyNewest() throws InterruptedException {
     long number = begun.incrementAndGet();
-    verifying.run(
-        () -> {
-          Backend live = store.get();
-          writer.requireOwn(live.pins().history());
-          Export export = Export.upTo(archive, Moment.NEWEST).getFirst();
-          Path scratch = config.verifyIn().resolve("backup-trial-" + live.pins().history());
-          try {
-            KeyspacePoint point = KeyspacePoint.toVerify(export, archive, Moment.NEWEST);
-            long pins = trial.run(point, scratch, live.pins(), _ -> {});
-            Verification.Passed now =
-                new Verification.Passed(clock.instant(), point.time(), export.change(), pins);
-            Verification.record(archive, now);
-            passed = now;
-          } catch (ProblemException e) {
-            if (e.problem().kind() == Problem.Kind.CORRUPT) {
-              damaged = export;
-            }
-            throw e;
-          }
-        });
+    verifying.run(() -> {
+      Backend live = store.get();
+      writer.requireOwn(live.pins().history());
+      Export export = Export.upTo(archive, Moment.NEWEST).getFirst();
+      Path scratch = config.verifyIn().resolve("backup-trial-" + live.pins().history());
+      try {
+        KeyspacePoint point = KeyspacePoint.toVerify(export, archive, Moment.NEWEST);
+        long pins = trial.run(point, scratch, live.pins(), _ -> {});
+        Verification.Passed now =
+            new Verification.Passed(clock.instant(), point.time(), export.change(), pins);
+        Verification.record(archive, now);
+        passed = now;
+      } catch (ProblemException e) {
+        if (e.problem().kind() == Problem.Kind.CORRUPT) {
+          damaged = export;
+        }
+        throw e;
+      }
+    });
     ended = number;
   }
 

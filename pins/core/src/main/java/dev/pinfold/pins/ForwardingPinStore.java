@@ -2,6 +2,7 @@ package dev.pinfold.pins;
 
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
+import dev.pinfold.model.PinDigests;
 import dev.pinfold.model.PinIntent;
 import dev.pinfold.model.PinRequest;
 import dev.pinfold.model.PinStatus;
@@ -175,7 +176,54 @@ public abstract class ForwardingPinStore implements PinStore {
     return call("changes", () -> delegate().requestEvents(after, max));
   }
 
+  // For the whole key space, a subclass that overrides only the methods above sees every call.
+
+  @Override
+  public List<Pin> page(KeyRange range, @Nullable Cid after, int max) {
+    return range.level() == 0
+        ? page(after, max)
+        : call("page", () -> delegate().page(range, after, max));
+  }
+
+  @Override
+  public PinPage placed(String peer, KeyRange range, @Nullable Cid after, int max) {
+    return range.level() == 0
+        ? placed(peer, PinDigests.allBuckets(), after, max)
+        : call("placed", () -> delegate().placed(peer, range, after, max));
+  }
+
+  @Override
+  public List<PinRequest> due(KeyRange range, Instant by, int max) {
+    return range.level() == 0 ? due(by, max) : call("due", () -> delegate().due(range, by, max));
+  }
+
+  @Override
+  public int forget(KeyRange range, Instant before, int max) {
+    return range.level() == 0
+        ? forget(before, max)
+        : call("forget", () -> delegate().forget(range, before, max));
+  }
+
+  @Override
+  public Feed changes(KeyRange range, long after, int max) {
+    return range.level() == 0
+        ? changes(after, max)
+        : call("changes", () -> delegate().changes(range, after, max));
+  }
+
+  @Override
+  public RequestEvent.Page requestEvents(KeyRange owners, long after, int max) {
+    return owners.level() == 0
+        ? requestEvents(after, max)
+        : call("changes", () -> delegate().requestEvents(owners, after, max));
+  }
+
   // These calls are cheap and a metrics scrape makes them, so they bypass call().
+
+  @Override
+  public long keyOf(Cid cid) {
+    return delegate().keyOf(cid);
+  }
 
   @Override
   public boolean continues(String earlier) {

@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
@@ -45,6 +46,11 @@ public final class PinBatches {
   /// Returns the next pins in the order of [PinStore#page]. The page ends early if its pins are
   /// large, so only an empty page marks the end.
   public static List<Pin> page(PinStore store, @Nullable Cid after, int max) {
+    return page(store, KeyRange.ALL, after, max);
+  }
+
+  /// Returns the next pins of a range.
+  public static List<Pin> page(PinStore store, KeyRange range, @Nullable Cid after, int max) {
     List<Pin> page = new ArrayList<>();
     long bytes = 0;
     while (page.size() < max && bytes < MemoryPool.batchBytes()) {
@@ -52,7 +58,7 @@ public final class PinBatches {
       // The pins are in hash order, so the first ones predict the size of the next.
       long largest = page.stream().mapToLong(Pin::heapBytes).max().orElse(64 << 10);
       int wanted = Math.clamp((MemoryPool.batchBytes() - bytes) / largest, 1, max - page.size());
-      List<Pin> some = store.page(page.isEmpty() ? after : page.getLast().cid(), wanted);
+      List<Pin> some = store.page(range, page.isEmpty() ? after : page.getLast().cid(), wanted);
       page.addAll(some);
       bytes += heapBytes(some);
       if (some.size() < wanted) {
@@ -200,6 +206,24 @@ public final class PinBatches {
           }
         });
     return all;
+  }
+
+  /// Returns the [abridged][Pin#abridged] pin of each changed CID as of its last change or later,
+  /// or null if it is gone. The followers of the feed on one server share the reads.
+  public static Map<Cid, @Nullable Pin> changed(PinStore store, List<PinStore.PinChange> changes) {
+    Map<Cid, PinStore.PinChange> latest = new LinkedHashMap<>();
+    changes.forEach(change -> latest.put(change.cid(), change));
+    Map<Cid, @Nullable Pin> pins = new LinkedHashMap<>();
+    List<Cid> unread = new ArrayList<>();
+    for (PinStore.PinChange change : latest.values()) {
+      Pin recent = store.recentPin(change);
+      pins.put(change.cid(), recent == null ? null : recent.abridged());
+      if (recent == null && !change.removed()) {
+        unread.add(change.cid());
+      }
+    }
+    pins.putAll(byCid(store, unread));
+    return pins;
   }
 
   /// Returns those of the pins that exist, [abridged][Pin#abridged].

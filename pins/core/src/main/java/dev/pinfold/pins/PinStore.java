@@ -1,7 +1,9 @@
 package dev.pinfold.pins;
 
+import dev.pinfold.base.SipHash;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
+import dev.pinfold.model.PinDigests;
 import dev.pinfold.model.PinIntent;
 import dev.pinfold.model.PinRequest;
 import dev.pinfold.model.PinStatus;
@@ -179,6 +181,17 @@ public interface PinStore extends AutoCloseable {
   /// @param after the last pin of the page before; null to begin
   List<Pin> page(@Nullable Cid after, int max);
 
+  /// Returns the pins of a range in the same order. A shared store reads no others.
+  default List<Pin> page(KeyRange range, @Nullable Cid after, int max) {
+    return RangeFilters.page(this, range, after, max);
+  }
+
+  /// Returns a pin's key, which determines its [KeyRange]. It does not change within a [#history].
+  default long keyOf(Cid cid) {
+    byte[] bytes = cid.bytes();
+    return SipHash.hash(0, 0, bytes, 0, bytes.length);
+  }
+
   /// Pins with a placement in one of `statuses`, which must all be unsettled. A page whose texts
   /// are long may have fewer than asked for, and not be the last.
   ///
@@ -211,6 +224,12 @@ public interface PinStore extends AutoCloseable {
   /// @param after any CID, or null for the first page
   default PinPage placed(String peer, BitSet buckets, @Nullable Cid after, int max) {
     return PinBatches.placed(this, peer, buckets, after, max);
+  }
+
+  /// Returns the pins of a range with a placement on a peer, like the method for buckets.
+  default PinPage placed(String peer, KeyRange range, @Nullable Cid after, int max) {
+    PinPage page = placed(peer, PinDigests.allBuckets(), after, max);
+    return new PinPage(RangeFilters.within(this, range, page.pins(), Pin::cid), page.next());
   }
 
   /// Returns a peer's digest for each bucket, or an empty list if the store keeps none.
@@ -258,6 +277,11 @@ public interface PinStore extends AutoCloseable {
   /// Requests that expire at `by` or before, the earliest first.
   List<PinRequest> due(Instant by, int max);
 
+  /// Returns a range's share of those requests. The share need not follow [#keyOf].
+  default List<PinRequest> due(KeyRange range, Instant by, int max) {
+    return RangeFilters.within(this, range, due(by, max), PinRequest::cid);
+  }
+
   /// Events of a CID, the newest first; kept for a while after its pin is gone.
   List<PinEvent> events(Cid cid, int max);
 
@@ -266,11 +290,22 @@ public interface PinStore extends AutoCloseable {
   /// @return the number of forgotten ones; less than `max` if none are left
   int forget(Instant before, int max);
 
+  /// Forgets a range's share of those records. By default, the first range has all of them.
+  default int forget(KeyRange range, Instant before, int max) {
+    return range.index() == 0 ? forget(before, max) : 0;
+  }
+
   /// Changes of pins after number `after`, in order and without gaps.
   ///
   /// @param max bound after which no further number begins; changes of one number come together
   /// @throws dev.pinfold.base.ProblemException `changes_gone`
   Feed changes(long after, int max);
+
+  /// Returns the changes of the pins of a range.
+  default Feed changes(KeyRange range, long after, int max) {
+    Feed page = changes(after, max);
+    return new Feed(RangeFilters.within(this, range, page.changes(), PinChange::cid), page.last());
+  }
 
   /// A page of the feed.
   ///
@@ -292,6 +327,15 @@ public interface PinStore extends AutoCloseable {
   /// @throws dev.pinfold.base.ProblemException `changes_gone`
   default RequestEvent.Page requestEvents(long after, int max) {
     throw new UnsupportedOperationException("this store has no request events");
+  }
+
+  /// Returns the events of the [owners][KeyRange#keyOfOwner] of a range.
+  default RequestEvent.Page requestEvents(KeyRange owners, long after, int max) {
+    RequestEvent.Page page = requestEvents(after, max);
+    return new RequestEvent.Page(
+        page.events().stream().filter(event -> event.isOf(owners)).toList(),
+        page.last(),
+        page.more());
   }
 
   /// Returns whether the feed continues that of a [#history], as it does after a physical restore.

@@ -1,5 +1,6 @@
 package dev.pinfold.pins;
 
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.function.BiConsumer;
 import java.util.function.UnaryOperator;
@@ -36,18 +37,40 @@ public interface Registry {
     return list(kind, "", after, max);
   }
 
-  /// Lists like [#list(String, String, int)], but only ids that start with `prefix`. The cost
-  /// does not depend on the number of other records.
+  /// Lists like [#list(String, String, int)], but only ids that start with `prefix`. The cost does
+  /// not depend on the number of other records.
   SortedMap<String, byte[]> list(String kind, String prefix, String after, int max);
 
-  /// Hands over every record of a kind, in the order of their ids.
+  /// A page of a [#scan].
+  ///
+  /// @param next the token of the next page; null on the last page
+  record Page(Map<String, byte[]> records, @Nullable String next) {}
+
+  /// Reads a range's share of the records of a kind, in no particular order. Unlike a list, it also
+  /// serves the kinds that are [scattered][dev.pinfold.pins.records.RecordKind#isScattered]. A page
+  /// may be empty without being the last.
+  ///
+  /// @param token of the previous page of this range or of a larger one; null for the first page
+  default Page scan(String kind, KeyRange range, @Nullable String token, int max) {
+    SortedMap<String, byte[]> page = list(kind, token == null ? "" : token, max);
+    String next = page.size() < max ? null : page.lastKey();
+    page.keySet().removeIf(id -> range.level() > 0 && !range.contains(KeyRange.keyOf(id)));
+    return new Page(page, next);
+  }
+
+  /// Visits every record of a kind. Unless the kind is scattered, it does so in the order of the
+  /// ids.
   default void forEach(String kind, BiConsumer<String, byte[]> each) {
-    String after = "";
-    SortedMap<String, byte[]> records;
+    forEach(kind, KeyRange.ALL, each);
+  }
+
+  /// Visits a range's share of the records of a kind.
+  default void forEach(String kind, KeyRange range, BiConsumer<String, byte[]> each) {
+    String token = null;
     do {
-      records = list(kind, after, PAGE);
-      records.forEach(each);
-      after = records.isEmpty() ? after : records.lastKey();
-    } while (records.size() == PAGE);
+      Page page = scan(kind, range, token, PAGE);
+      page.records().forEach(each);
+      token = page.next();
+    } while (token != null);
   }
 }

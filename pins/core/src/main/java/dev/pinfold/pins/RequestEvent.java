@@ -43,4 +43,9 @@ public record RequestEvent(
   public RequestEvent withName(String other) {
     return new RequestEvent(number, at, kind, request, cid, other, size, error);
   }
+
+  /// Returns whether the request belongs to an owner of a range.
+  public boolean isOf(KeyRange owners) {
+    return owners.level() == 0 || owners.contains(KeyRange.keyOfOwner(request.owner()));
+  }
 }

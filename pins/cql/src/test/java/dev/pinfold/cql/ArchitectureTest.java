@@ -41,7 +41,7 @@ class ArchitectureTest {
     LAYERS.put("pins.stats", List.of("session", "pins.rows"));
     LAYERS.put("pins.writers", List.of("session"));
     LAYERS.put("pins.counts", List.of("session", "pins.writers"));
-    LAYERS.put("pins.lists", List.of("session", "pins.rows"));
+    LAYERS.put("pins.lists", List.of("session", "pins.rows", "pins.writers"));
     LAYERS.put("pins.changes", List.of("session", "pins.rows", "pins.writers", "pins.counts"));
     LAYERS.put(
         "pins.load",

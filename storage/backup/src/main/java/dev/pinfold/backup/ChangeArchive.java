@@ -11,25 +11,33 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.ObjLongConsumer;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The changes of a keyspace between its [exports][Export]. Each is a line of text with a number,
-/// which is its time in microseconds since 1970. A segment has all lines of a range of numbers.
+/// which is its time in microseconds since 1970. A segment has all lines of a range of numbers. It
+/// contains them, or lists the [RangeSegment]s that do.
 ///
-/// Thread-safe. Only one server should write at a time, but a late write of another
-/// one is harmless: overlapping segments contain the same changes.
+/// Thread-safe. Only one server should append at a time, but a late write of another one is
+/// harmless: overlapping segments contain the same changes.
 public final class ChangeArchive {
   private static final String FOLDER = "changes";
   private static final String HEAD = "about/changes";
@@ -48,9 +56,27 @@ public final class ChangeArchive {
     long read(long after, ObjLongConsumer<byte[]> sink);
   }
 
-  private record Segment(long after, long last) {
+  /// Selects periods of changes by their bounds.
+  interface Periods {
+    boolean contains(long after, long last);
+  }
+
+  /// The result of reading changes.
+  ///
+  /// @param compressed null if there were none
+  @SuppressWarnings("ArrayRecordComponent") // Never compared.
+  private record Lot(long last, byte @Nullable [] compressed) {}
+
+  /// @param divided whether it lists [RangeSegment]s
+  private record Segment(long after, long last, boolean divided) {
+    static Optional<Segment> parse(String name) {
+      return Names.numbers(name, 2)
+          .or(() -> Names.numbers(name, 3))
+          .map(n -> new Segment(n[0], n[1], n.length == 3));
+    }
+
     String name() {
-      return Names.of(FOLDER, after, last);
+      return divided ? Names.of(FOLDER, after, last, 1) : Names.of(FOLDER, after, last);
     }
   }
 
@@ -92,9 +118,50 @@ public final class ChangeArchive {
 
   /// Archives changes until a number is reached or one segment is full.
   public Head append(Head head, long target, Source source) throws IOException {
+    Lot lot = read(head.covered(), target, source);
+    return append(head, new Segment(head.end(), lot.last(), false), lot.compressed());
+  }
+
+  /// Archives the changes up to a number from the objects of all ranges.
+  ///
+  /// @param parts contain each change after the head exactly once, and those of one range in order
+  public Head append(Head head, long last, List<RangeSegment> parts) {
+    String names = parts.stream().map(part -> part.name() + "\n").collect(Collectors.joining());
+    return append(
+        head,
+        new Segment(head.end(), last, true),
+        parts.isEmpty() ? null : names.getBytes(StandardCharsets.UTF_8));
+  }
+
+  private Head append(Head head, Segment segment, byte @Nullable [] content) {
+    if (content == null) {
+      return save(new Head(head.origin(), head.end(), segment.last()));
+    }
+    archive.put(segment.name(), content);
+    return save(new Head(head.origin(), segment.last(), segment.last()));
+  }
+
+  /// Stores the changes of one range until a number is reached or one object is full.
+  ///
+  /// @param written receives the object, unless there were no changes
+  /// @return the number up to which the changes are stored
+  public long write(
+      int level, int index, long after, long target, Source source, Consumer<RangeSegment> written)
+      throws IOException {
+    Lot lot = read(after, target, source);
+    byte[] compressed = lot.compressed();
+    if (compressed != null) {
+      RangeSegment part = new RangeSegment(level, index, after, lot.last());
+      RangeSegment.folders(archive).put(part.name(), compressed);
+      written.accept(part);
+    }
+    return lot.last();
+  }
+
+  private Lot read(long after, long target, Source source) throws IOException {
     ByteArrayOutputStream compressed = new ByteArrayOutputStream();
     AtomicLong bytes = new AtomicLong();
-    long position = head.covered();
+    long position = after;
     try (DataOutputStream out =
         new DataOutputStream(new BufferedOutputStream(new ZstdOutputStream(compressed)))) {
       while (position < target && bytes.get() < Chunk.BYTES) {
@@ -103,11 +170,7 @@ public final class ChangeArchive {
             source.read(position, (line, number) -> bytes.addAndGet(write(out, line, number)));
       }
     }
-    if (bytes.get() == 0) {
-      return save(new Head(head.origin(), head.end(), position));
-    }
-    archive.put(new Segment(head.end(), position).name(), compressed.toByteArray());
-    return save(new Head(head.origin(), position, position));
+    return new Lot(position, bytes.get() == 0 ? null : compressed.toByteArray());
   }
 
   private synchronized int write(DataOutputStream out, byte[] line, long number) {
@@ -123,8 +186,7 @@ public final class ChangeArchive {
 
   private List<Segment> segments() {
     return archive.list(FOLDER).keySet().stream()
-        .flatMap(name -> Names.numbers(name, 2).stream())
-        .map(numbers -> new Segment(numbers[0], numbers[1]))
+        .flatMap(name -> Segment.parse(name).stream())
         .sorted(Comparator.comparingLong(Segment::after))
         .toList();
   }
@@ -167,7 +229,7 @@ public final class ChangeArchive {
   /// @param warnings receives a message if changes before the restore point are unavailable
   /// @throws ProblemException `backup_time_ambiguous`
   public Instant reach(Export export, Moment moment, Consumer<String> warnings) {
-    if (!ExportJob.hasWritten(archive, export)) {
+    if (!export.hasExactEnd(archive)) {
       return export.ended();
     }
     if (moment.isTimed()) {
@@ -176,19 +238,32 @@ public final class ChangeArchive {
     }
     Head head = head();
     long wanted = moment.micros();
-    long reached =
-        reach(
-            head,
-            segments(),
-            numberOf(export.ended()),
-            wanted,
-            segment -> archive.intact(segment.name()) != null);
+    long ended = numberOf(export.ended());
+    long reached = reach(head, segments(), ended, wanted, each -> isIntact(each, ended, wanted));
     if (reached < Math.min(wanted, head == null ? wanted : head.covered())) {
       warnings.accept(
           "the archived changes after " + timeOf(reached) + " are pruned, missing or damaged");
     }
     // A restore point has whole milliseconds, so that a second attempt can select the same one.
     return timeOf(reached).truncatedTo(ChronoUnit.MILLIS);
+  }
+
+  private boolean isIntact(Segment segment, long after, long last) {
+    byte[] content = archive.intact(segment.name());
+    return content != null
+        && (!segment.divided()
+            || listed(content, after, last)
+                .allMatch(name -> RangeSegment.folders(archive).intact(name) != null));
+  }
+
+  /// Returns a segment's objects that overlap a period. Pruning may have deleted the others.
+  private static Stream<String> listed(byte[] content, long after, long last) {
+    return new String(content, StandardCharsets.UTF_8)
+        .lines()
+        .filter(name ->
+            RangeSegment.parse(name)
+                .map(part -> part.last() > after && part.after() < last)
+                .orElse(true));
   }
 
   /// Returns the bounds of the segment that has a number. A segment covers a few seconds of
@@ -213,7 +288,7 @@ public final class ChangeArchive {
     for (Export export : exports) {
       long reached = reach(head, segments, numberOf(export.ended()), Long.MAX_VALUE, _ -> true);
       times.add(
-          ExportJob.hasWritten(archive, export)
+          export.hasExactEnd(archive)
               ? timeOf(reached).truncatedTo(ChronoUnit.MILLIS)
               : export.ended());
     }
@@ -224,13 +299,25 @@ public final class ChangeArchive {
   ///
   /// @throws ProblemException `backup_damaged` if a segment is missing
   public InputStream open(long after, long last) {
+    return new Lines(completeRoute(after, last).iterator(), after, last);
+  }
+
+  /// Returns a number up to `last` after which nothing changed until `last`.
+  ///
+  /// @throws ProblemException `backup_damaged` if a segment is missing
+  long end(long after, long last) {
+    List<Segment> route = completeRoute(after, last);
+    return route.isEmpty() ? after : Math.min(last, route.getLast().last());
+  }
+
+  private List<Segment> completeRoute(long after, long last) {
     Head head = head();
     List<Segment> route = route(segments(), after, last);
     long end = route.isEmpty() ? after : route.getLast().last();
     if (end < last && (head == null || end < head.end())) {
       throw Archive.damaged("the changes after " + timeOf(end) + " are missing");
     }
-    return new Lines(route.iterator(), after, last);
+    return route;
   }
 
   /// Decompresses one segment at a time, and protects the others from pruning.
@@ -240,13 +327,21 @@ public final class ChangeArchive {
     private final long last;
     private long after;
     private long segmentEnd;
+    private Iterator<String> parts = Collections.emptyIterator();
     private DataInputStream segment = new DataInputStream(nullInputStream());
     private InputStream line = nullInputStream();
+    private final long start;
 
     Lines(Iterator<Segment> route, long after, long last) {
       this.route = route;
+      this.start = after;
       this.segmentEnd = after;
       this.last = last;
+    }
+
+    private void decompress(byte[] object) throws IOException {
+      segment.close();
+      segment = new DataInputStream(new ZstdInputStream(new ByteArrayInputStream(object)));
     }
 
     private InputStream line() throws IOException {
@@ -255,17 +350,22 @@ public final class ChangeArchive {
         if (first.length > 0) {
           long number = ByteBuffer.wrap(first).getLong();
           byte[] bytes = segment.readNBytes(segment.readInt());
-          if (number > after && number <= last) {
+          if (number > after && number <= Math.min(last, segmentEnd)) {
             line = new ByteArrayInputStream(bytes);
           }
+        } else if (parts.hasNext()) {
+          decompress(RangeSegment.folders(archive).require(parts.next()));
         } else if (route.hasNext()) {
           Segment next = route.next();
-          segment.close();
-          segment =
-              new DataInputStream(
-                  new ZstdInputStream(new ByteArrayInputStream(archive.require(next.name()))));
+          byte[] content = archive.require(next.name());
           after = segmentEnd;
           segmentEnd = next.last();
+          if (next.divided()) {
+            parts = listed(content, start, last).iterator();
+          } else {
+            decompress(content);
+          }
+
         } else {
           break;
         }
@@ -290,13 +390,39 @@ public final class ChangeArchive {
     }
   }
 
-  /// Returns the sizes of the segments that end no later than a time, by name.
-  SortedMap<String, Long> upTo(Instant time) {
+  /// Returns the sizes of some segments, by name.
+  SortedMap<String, Long> select(Periods periods) {
     SortedMap<String, Long> sizes = archive.list(FOLDER);
     sizes
         .keySet()
-        .removeIf(
-            name -> Names.numbers(name, 2).filter(range -> range[1] <= numberOf(time)).isEmpty());
+        .removeIf(name ->
+            Segment.parse(name)
+                .filter(each -> periods.contains(each.after(), each.last()))
+                .isEmpty());
     return sizes;
+  }
+
+  /// Visits some [RangeSegment]s from the hours of some segments, folder by folder.
+  ///
+  /// @param action receives an archive, and sizes by the names in it
+  void forEachPart(
+      Collection<String> segments,
+      Periods periods,
+      BiConsumer<Archive, SortedMap<String, Long>> action) {
+    Archive folders = RangeSegment.folders(archive);
+    segments.stream()
+        .flatMap(name -> Segment.parse(name).stream())
+        .flatMap(segment -> RangeSegment.foldersOf(segment.after(), segment.last()))
+        .distinct()
+        .forEach(folder -> {
+          SortedMap<String, Long> sizes = folders.list(folder);
+          sizes
+              .keySet()
+              .removeIf(name ->
+                  RangeSegment.parse(name)
+                      .filter(each -> periods.contains(each.after(), each.last()))
+                      .isEmpty());
+          action.accept(folders, sizes);
+        });
   }
 }

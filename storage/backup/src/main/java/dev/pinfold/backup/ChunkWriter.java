@@ -60,21 +60,21 @@ final class ChunkWriter {
 
   /// Checks that all uploaded chunks still exist, and returns their list.
   byte[] list() {
-    return list(archive, chunks);
+    requireStored(archive, chunks);
+    return chunks.stream().map(Chunk::line).collect(Collectors.joining()).getBytes(UTF_8);
   }
 
   List<Chunk> chunks() {
     return List.copyOf(chunks);
   }
 
-  /// Checks that chunks exist, and returns their list.
-  static byte[] list(Archive archive, List<Chunk> chunks) {
+  /// Checks that chunks exist.
+  static void requireStored(Archive archive, List<Chunk> chunks) {
     if (!archive
         .list(Chunk.FOLDER)
         .keySet()
         .containsAll(chunks.stream().map(Chunk::name).toList())) {
       throw Archive.damaged("chunks were deleted while a backup was in progress");
     }
-    return chunks.stream().map(Chunk::line).collect(Collectors.joining()).getBytes(UTF_8);
   }
 }

@@ -13,9 +13,9 @@ import java.time.InstantSource;
 import java.util.Comparator;
 import java.util.List;
 
-/// A full logical backup in an archive: one stream of bytes, stored as chunks. It serves stores
-/// whose files and journal are out of reach. An [ExportJob] or an [ExportWriter] creates it, and
-/// [Pruning] deletes it.
+/// A full logical backup in an archive. It serves stores whose files and journal are out of reach.
+/// An [ExportJob] creates it as [ExportParts], and [Pruning] deletes it. Up to release 1.0.0, it
+/// was one stream of chunks.
 ///
 /// @param number the position among the archive's exports, which does not depend on any clock
 /// @param began every change that was acknowledged before this time is included
@@ -74,15 +74,21 @@ public record Export(
     return new String(archive.require(name()), UTF_8).lines().map(Chunk::parse).toList();
   }
 
-  /// Checks that a directory has the disk space for a test restore.
-  ///
-  /// @throws ProblemException `backup_no_room`
-  public void requireRoom(Path scratch) throws IOException {
-    Verification.requireRoom(scratch, bytes);
+  /// Returns whether it is the exact state at its end, so that archived changes can continue it.
+  boolean hasExactEnd(Archive archive) {
+    return ExportParts.of(archive, this) != null
+        || chunks(archive).getFirst().file().equals("part");
   }
 
-  /// Opens the content, and protects it from pruning until the stream is closed. Reads throw the
-  /// problems of an [Archive].
+  /// Checks that a directory has the disk space for a test restore of a share of it.
+  ///
+  /// @throws ProblemException `backup_no_room`
+  public void requireRoom(Path scratch, double share) throws IOException {
+    Verification.requireRoom(scratch, (long) (bytes * share));
+  }
+
+  /// Opens the content of an export without parts, and protects it from pruning until the stream is
+  /// closed. Reads throw the problems of an [Archive].
   public InputStream open(Archive archive) {
     List<Chunk> chunks = chunks(archive);
     Hold hold = new Hold(archive, InstantSource.system());

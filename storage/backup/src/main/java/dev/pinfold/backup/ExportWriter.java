@@ -118,11 +118,10 @@ public final class ExportWriter {
       Instant began = now();
       try (Hold _ = new Hold(archive, clock)) {
         ChunkWriter upload = new ChunkWriter(archive, FILE);
-        content.accept(
-            piece -> {
-              requireHeld();
-              upload.add(piece);
-            });
+        content.accept(piece -> {
+          requireHeld();
+          upload.add(piece);
+        });
         upload.flush();
         Instant ended = now();
         renew();
@@ -140,6 +139,10 @@ public final class ExportWriter {
       if (loss != null) {
         throw loss;
       }
+    }
+
+    public boolean isLost() {
+      return lost != null;
     }
 
     private Instant now() {

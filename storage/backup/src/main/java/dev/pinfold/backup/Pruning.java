@@ -12,9 +12,13 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /// A plan to delete the objects that the retention policy does not need. Creating the plan changes
 /// nothing. Running it needs no writes and no lease, so it also works on a full target.
@@ -23,7 +27,7 @@ public final class Pruning {
   /// The retention policy. The latest restore point is always kept.
   ///
   /// @param everyMoment the length of the point-in-time recovery window before the latest restore
-  ///     point
+  ///   point
   /// @param bases which older base backups to keep, without the journal between them
   public record Policy(Duration everyMoment, Grid bases) {}
 
@@ -40,6 +44,11 @@ public final class Pruning {
   private final List<JournalSegment> pieces;
   private final SortedMap<String, Long> chunks;
   private final SortedMap<String, Long> changes = new TreeMap<>();
+  private final PartPruning parts;
+  private ChangeArchive.Periods unneeded = (_, _) -> false;
+
+  /// The sizes of the objects that are too many to keep their names.
+  private final LongSummaryStatistics divided = new LongSummaryStatistics();
 
   public Pruning(Archive archive, Policy policy, InstantSource clock) {
     this.archive = archive;
@@ -47,7 +56,8 @@ public final class Pruning {
     // The order matters: until a base backup lists a chunk, a hold protects it.
     this.chunks = archive.list(Chunk.FOLDER);
     this.held = !holds(true).isEmpty();
-    ExportJob.unfinishedChunks(archive).forEach(chunk -> chunks.remove(chunk.name()));
+    this.parts = new PartPruning(archive);
+    ExportJob.Plan unfinished = ExportJob.plan(archive);
     Timeline timeline = archive.timeline();
     List<Export> exports = Export.list(archive);
     boolean unused = timeline.isEmpty() && exports.isEmpty();
@@ -55,13 +65,20 @@ public final class Pruning {
     Set<Part> needed = needed(timeline, since(timeline, policy.everyMoment().toMillis()));
     this.pieces = timeline.pieces().stream().filter(segment -> !needed.contains(segment)).toList();
     decide(timeline.bases(), needed, policy.bases());
-    decide(exports, policy);
+    decide(exports, unfinished, policy);
+    forEachDivided(() -> false, (_, sizes) -> sizes.values().forEach(divided::accept));
+  }
+
+  private void forEachDivided(
+      BooleanSupplier isHeld, BiConsumer<Archive, SortedMap<String, Long>> action) {
+    new ChangeArchive(archive).forEachPart(changes.keySet(), unneeded, action);
+    parts.forEach(bases, isHeld, action);
   }
 
   /// Keeps every export of the window, and older ones by the grid. As for base backups, the
-  /// interval between two exports counts for at most half of the window. The start of the
-  /// window needs the export before it, and the changes since.
-  private void decide(List<Export> all, Policy policy) {
+  /// interval between two exports counts for at most half of the window. The start of the window
+  /// needs the export before it, and the changes since.
+  private void decide(List<Export> all, ExportJob.@Nullable Plan unfinished, Policy policy) {
     long length = policy.everyMoment().toMillis();
     long left = length;
     ChangeArchive archived = new ChangeArchive(archive);
@@ -85,17 +102,30 @@ public final class Pruning {
               i,
               left > 0 ? "within keep-moments" : reason));
     }
-    if (continuous) {
-      changes.putAll(archived.upTo(start));
-    }
+    List<Export> needChanges = new ArrayList<>();
     for (Retention.Fate fate : Retention.decide(policy.bases(), candidates)) {
       Export export = all.get((int) fate.candidate().order());
       fates.add(new Fate(export.ended(), export.bytes(), fate.kept(), fate.why()));
-      if (fate.kept()) {
-        export.chunks(archive).forEach(chunk -> chunks.remove(chunk.name()));
-      } else {
+      if (!fate.kept()) {
         bases.add(export.name());
+      } else if (ExportParts.of(archive, export) != null) {
+        needChanges.add(export);
+      } else {
+        export.chunks(archive).forEach(chunk -> chunks.remove(chunk.name()));
       }
+    }
+    if (continuous) {
+      long first =
+          Math.min(
+              ChangeArchive.numberOf(start),
+              unfinished == null ? Long.MAX_VALUE : unfinished.change());
+      unneeded =
+          (after, last) ->
+              last <= first
+                  && needChanges.stream()
+                      .noneMatch(export ->
+                          last > export.change() && after < ChangeArchive.numberOf(export.ended()));
+      changes.putAll(archived.select(unneeded));
     }
   }
 
@@ -172,14 +202,15 @@ public final class Pruning {
 
   /// Returns the number of objects to delete.
   public int objects() {
-    return bases.size() + pieces.size() + changes.size() + chunks.size();
+    return bases.size() + pieces.size() + changes.size() + chunks.size() + (int) divided.getCount();
   }
 
   /// Returns the total size of the objects to delete.
   public long bytes() {
     return pieces.stream().mapToLong(JournalSegment::bytes).sum()
         + changes.values().stream().mapToLong(Long::longValue).sum()
-        + chunks.values().stream().mapToLong(Long::longValue).sum();
+        + chunks.values().stream().mapToLong(Long::longValue).sum()
+        + divided.getSum();
   }
 
   /// Returns whether a restore or a base backup is in progress.
@@ -200,8 +231,11 @@ public final class Pruning {
     }
     // Delete the newest segment first and chunks last, so that whatever is listed stays restorable.
     archive.delete(pieces.reversed().stream().map(JournalSegment::name).toList());
-    archive.delete(List.copyOf(changes.keySet()));
     archive.delete(bases);
+    archive.delete(List.copyOf(changes.keySet()));
+    if (divided.getCount() > 0) {
+      forEachDivided(this::isHeld, (folder, sizes) -> folder.delete(List.copyOf(sizes.keySet())));
+    }
     archive.delete(List.copyOf(chunks.keySet()));
     archive.delete(holds(false));
     fates.stream()

@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import org.junit.jupiter.api.Assertions;
@@ -47,21 +48,15 @@ class ExportJobTest implements ExportJob.Content {
   }
 
   @Override
-  public byte[] header(ExportJob.Plan plan, Instant ended) {
-    return "header\n".getBytes(UTF_8);
-  }
-
-  @Override
-  public long part(ExportJob.Plan plan, int part, Consumer<byte[]> sink) {
+  public long write(
+      ExportJob.Plan plan, int part, ExportParts.Section section, Consumer<byte[]> sink) {
+    if (section != ExportParts.Section.PINS) {
+      return 0;
+    }
     duringPart.accept(part);
     written.add(part);
     sink.accept(("part " + part + " of " + plan.parts() + "\n").getBytes(UTF_8));
     return seen;
-  }
-
-  @Override
-  public byte[] trailer(long lines) {
-    return (lines + " lines\n").getBytes(UTF_8);
   }
 
   private ExportJob job(String holder) {
@@ -114,9 +109,10 @@ class ExportJobTest implements ExportJob.Content {
     exportAndArchiveUntil(10);
     written.clear();
     ExportJob.Plan plan = begin(3);
+    AtomicBoolean failing = new AtomicBoolean(true);
     duringPart =
         part -> {
-          if (part == 1) {
+          if (written.size() == 1 && failing.getAndSet(false)) {
             assertFalse(job("two").work(plan));
             throw new IllegalStateException("the first server fails");
           }
@@ -125,11 +121,98 @@ class ExportJobTest implements ExportJob.Content {
     duringPart = _ -> {};
     prune();
     assertTrue(job("two").work(plan));
-    assertEquals(List.of(0, 2, 1), written);
+    assertEquals(List.of(0, 1, 2), written.stream().sorted().toList());
     archiveUntil(changes.head(), 20);
     assertEquals(
-        "header,part 0 of 3,part 1 of 3,part 2 of 3,11,12,6 lines,",
-        text(job("two").finish(plan, changes.head()).open(archive)));
+        "part 0 of 3,part 1 of 3,part 2 of 3,11,12,",
+        text(job("two").finish(plan, changes.head())));
+  }
+
+  private String text(Export export) throws IOException {
+    ExportParts parts = ExportParts.of(archive, export);
+    return text(parts.open(ExportParts.Section.PINS, _ -> true)) + text(parts.changes());
+  }
+
+  /// Stores one change per second for a range, as `SECOND/INDEX`.
+  private RangeSegment range(int index, int after, int last) throws IOException {
+    List<RangeSegment> parts = new ArrayList<>();
+    changes.write(
+        1,
+        index,
+        number(after),
+        number(last),
+        (position, sink) -> {
+          long next = position + 1_000_000;
+          sink.accept(((next - number(0)) / 1_000_000 + "/" + index + "\n").getBytes(UTF_8), next);
+          return next;
+        },
+        parts::add);
+    return parts.getFirst();
+  }
+
+  @Test
+  void open_rangesThatEndAtDifferentTimes_returnsEachChangeOnce() throws IOException {
+    RangeSegment ahead = range(1, 0, 4);
+    changes.append(changes.head(), number(2), List.of(range(0, 0, 2), ahead));
+    changes.append(changes.head(), number(3), List.of(range(0, 2, 3), ahead));
+    // Another server takes the second range over.
+    changes.append(changes.head(), number(5), List.of(range(0, 3, 5), range(1, 3, 5)));
+    archiveUntil(changes.head(), 6);
+
+    assertEquals("2/0,2/1,3/0,3/1,4/0,5/0,4/1,5/1,6,", text(changes.open(number(1), number(6))));
+  }
+
+  @Test
+  void open_objectsOutsideThePeriodArePruned_returnsItsChanges() throws IOException {
+    RangeSegment before = range(1, 0, 2);
+    RangeSegment after = range(1, 4, 6);
+    changes.append(
+        changes.head(), number(6), List.of(range(0, 0, 6), before, range(1, 2, 4), after));
+    RangeSegment.folders(archive).delete(List.of(before.name(), after.name()));
+
+    assertEquals("3/0,4/0,3/1,4/1,", text(changes.open(number(2), number(4))));
+  }
+
+  @Test
+  void reach_missingObjectOfARange_stopsBeforeItAndWarns() throws IOException {
+    Export export = exportAndArchiveUntil(5);
+    RangeSegment lost = range(1, 5, 9);
+    changes.append(changes.head(), number(9), List.of(range(0, 5, 9), lost));
+    assertEquals(START.plusSeconds(9), changes.reach(export, Moment.NEWEST, Assertions::fail));
+
+    RangeSegment.folders(archive).delete(List.of(lost.name()));
+    List<String> warnings = new ArrayList<>();
+    assertEquals(START.plusSeconds(5), changes.reach(export, Moment.NEWEST, warnings::add));
+    assertEquals(1, warnings.size());
+  }
+
+  @Test
+  void prune_exportsWithChangesByRange_keepsOnlyWhatTheKeptOnesNeed() throws IOException {
+    for (int second = 10; second <= 60; second += 10) {
+      ExportJob.Plan plan = begin(second == 30 ? 4 : 2);
+      job("one").work(plan);
+      now = START.plusSeconds(second);
+      changes.append(
+          changes.head(),
+          number(second),
+          List.of(range(0, second - 10, second), range(1, second - 10, second)));
+      job("one").finish(plan, changes.head());
+    }
+    prune();
+
+    List<Export> kept = Export.list(archive);
+    assertTrue(kept.size() < 6, kept::toString);
+    for (Export export : kept) {
+      long first = (export.change() - number(0)) / 1_000_000 + 1;
+      assertEquals(
+          "part 0 of 2,part 1 of 2,%d/0,%d/0,%1$d/1,%2$d/1,".formatted(first, first + 1),
+          text(export));
+    }
+    assertEquals(2 * kept.size(), archive.list(ExportParts.LISTS).size());
+    assertEquals(1, ExportParts.folder(archive, 0).list(Chunk.FOLDER).size());
+    assertEquals(0, ExportParts.folder(archive, 3).list(Chunk.FOLDER).size());
+    String hour = RangeSegment.foldersOf(number(0), number(60)).findFirst().orElseThrow();
+    assertEquals(2 * kept.size(), RangeSegment.folders(archive).list(hour).size());
   }
 
   @Test
@@ -153,7 +236,8 @@ class ExportJobTest implements ExportJob.Content {
     ExportJob.Plan plan = begin(1);
     job("one").work(plan);
     archiveUntil(changes.head(), 5);
-    archive.delete(List.copyOf(archive.list(Chunk.FOLDER).keySet()));
+    Archive folder = ExportParts.folder(archive, 0);
+    folder.delete(List.copyOf(folder.list(Chunk.FOLDER).keySet()));
     assertThrows(ProblemException.class, () -> job("one").finish(plan, changes.head()));
     assertNull(ExportJob.plan(archive));
     assertEquals(List.of(), Export.list(archive));
@@ -235,7 +319,8 @@ class ExportJobTest implements ExportJob.Content {
       exportAndArchiveUntil(second);
     }
     prune();
-    assertEquals(3, archive.list("changes").size());
+    // The window has three, and the export before it needs the changes during its own time.
+    assertEquals(4, archive.list("changes").size());
     for (int second = 45; second <= 60; second++) {
       Moment moment = Moment.at(START.plusSeconds(second));
       assertEquals(

@@ -18,6 +18,7 @@ import dev.pinfold.cli.command.Json;
 import dev.pinfold.cli.command.NextStep;
 import dev.pinfold.cli.command.Output;
 import dev.pinfold.cli.command.Progress;
+import dev.pinfold.cli.server.ShareOption;
 import dev.pinfold.documents.Database;
 import dev.pinfold.node.Restore;
 import dev.pinfold.node.backup.Archives;
@@ -25,10 +26,12 @@ import dev.pinfold.node.backup.BackupRestore;
 import dev.pinfold.node.backup.DocumentRestore;
 import dev.pinfold.node.backup.ExportRestore;
 import dev.pinfold.node.config.NodeConfig;
+import dev.pinfold.node.config.value.StoreKind;
 import dev.pinfold.node.documents.DocumentStore;
 import dev.pinfold.pinbackup.ExportTrial;
 import dev.pinfold.pinbackup.KeyspacePoint;
 import dev.pinfold.pinbackup.PastRequests;
+import dev.pinfold.pins.Share;
 import dev.pinfold.pins.state.StateImport;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -56,6 +59,7 @@ import picocli.CommandLine.Parameters;
       "  pinfold restore --config /etc/pinfold/pinfold.yaml --at 2h --only documents",
       "  pinfold restore --from /mnt/backup/pins --to 2h --pins alice,CID",
       "  pinfold restore --from /mnt/backup/pins --test-copy DIR",
+      "  pinfold restore --config pinfold.yaml --at 2026-12-18T10:15:00Z --share 2/8",
       "  pinfold restore state.json.gz --data /var/lib/pinfold",
       "  pinfold restore state.json.gz --store cql --cql-hosts db1,db2",
       "Without --pins, the store must be empty; start its server after the restore.",
@@ -67,6 +71,7 @@ public final class RestoreCommand extends ClientCommand {
   @Mixin ArchiveOptions archive = new ArchiveOptions();
   @Mixin MomentOptions when = new MomentOptions();
   @Mixin RoleOptions copy = new RoleOptions();
+  @Mixin ShareOption shares = new ShareOption();
 
   @Parameters(
       paramLabel = "DIR|FILE",
@@ -123,6 +128,7 @@ public final class RestoreCommand extends ClientCommand {
         && !when.isGiven()
         && pins.isEmpty()
         && !check) {
+      Share _ = shares.share(false);
       restoreState(place);
       return ExitCode.DONE;
     }
@@ -133,6 +139,9 @@ public final class RestoreCommand extends ClientCommand {
     }
     Moment moment = when.moment(common);
     NodeConfig config = archive.read(common, place);
+    Share share =
+        shares.share(
+            config.store() == StoreKind.CQL && pins.isEmpty() && !"documents".equals(only));
     if ("documents".equals(only)) {
       Restoration.Restored restored = restoreDocuments(config, moment);
       if (common.output().isJson()) {
@@ -143,7 +152,7 @@ public final class RestoreCommand extends ClientCommand {
     }
     if (pins.isEmpty()) {
       return ExportRestore.applies(config)
-          ? restoreKeyspace(config, moment)
+          ? restoreKeyspace(config, moment, share)
           : restoreAll(config, moment);
     }
     try (Archive opened = Archives.open(Objects.requireNonNull(config.backup()))) {
@@ -250,15 +259,17 @@ public final class RestoreCommand extends ClientCommand {
     }
   }
 
-  private ExitCode restoreKeyspace(NodeConfig config, Moment moment) throws IOException {
+  private ExitCode restoreKeyspace(NodeConfig config, Moment moment, Share share)
+      throws IOException {
     Output output = common.output();
-    boolean withDocuments = withDocuments();
+    boolean withDocuments = share.index() == 0 && withDocuments();
     ExportRestore.Restored restored;
     try (Progress progress = output.progress("records", 0)) {
       restored =
           Restore.run(
               new ExportRestore(
                   config,
+                  share,
                   copy.role(),
                   check,
                   ArchiveOptions.counting(common, progress),

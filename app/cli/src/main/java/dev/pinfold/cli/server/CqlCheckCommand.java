@@ -15,7 +15,7 @@ import dev.pinfold.cql.session.DriverCql;
 import dev.pinfold.cql.session.Observer;
 import dev.pinfold.node.config.CqlStoreConfig;
 import dev.pinfold.node.config.NodeConfig;
-import dev.pinfold.pins.Registry;
+import dev.pinfold.pins.Share;
 import dev.pinfold.pins.rules.PinRules;
 import dev.pinfold.pins.service.OwnerNumbers;
 import java.nio.file.Path;
@@ -38,6 +38,7 @@ import picocli.CommandLine.Option;
       "  pinfold cql check                       print one line per problem",
       "  pinfold cql check --repair --rate 2000  repair, at a limited rate",
       "  pinfold cql check --from-part 317       resume an interrupted check",
+      "  pinfold cql check --share 2/8           on the second of eight machines",
       "  pinfold cql check --repair              run this after restoring a backup",
       "Exits with 0 if there are no problems or all were repaired. After a restore, run it"
           + " before you start a server."
@@ -48,6 +49,7 @@ final class CqlCheckCommand implements Callable<Integer> {
 
   @Mixin CommonOptions common = new CommonOptions();
   @Mixin NodeOptions node = new NodeOptions();
+  @Mixin ShareOption shares = new ShareOption();
 
   @Option(names = "--repair", description = "Repair the problems that can be repaired.")
   boolean repair;
@@ -80,6 +82,7 @@ final class CqlCheckCommand implements Callable<Integer> {
   public Integer call() {
     require("--rate", rate, 1, RATE_MAX);
     require("--from-part", firstPart, 0, Check.PARTS - 1);
+    Share share = shares.share(true);
     Output output = common.output();
     common.interruption().watch();
     NodeConfig config = node.read();
@@ -92,7 +95,7 @@ final class CqlCheckCommand implements Callable<Integer> {
       try (CqlPinStore store =
           CqlPinStore.openToCheck(cql, new PinRules(config.retry()), clock, "pinfold cql check")) {
         opened = true;
-        return run(store, store.registry(), output).number();
+        return run(store, share, output).number();
       }
     } finally {
       if (!opened) {
@@ -110,14 +113,17 @@ final class CqlCheckCommand implements Callable<Integer> {
     }
   }
 
-  private ExitCode run(CqlPinStore store, Registry registry, Output output) {
+  private ExitCode run(CqlPinStore store, Share share, Output output) {
     settle(store, output);
-    int[] next = {firstPart};
+    int first = Math.max(firstPart, Math.ceilDiv(share.index() * Check.PARTS, share.count()));
+    int last = Math.ceilDiv((share.index() + 1) * Check.PARTS, share.count());
+    int[] next = {first};
     try (StageProgress progress = new StageProgress(common)) {
       Check.Report report =
           store
               .check()
               .run(
+                  share,
                   firstPart,
                   rate,
                   repair,
@@ -126,21 +132,25 @@ final class CqlCheckCommand implements Callable<Integer> {
                   entries -> progress.at("list entries", entries, 0),
                   part -> {
                     next[0] = part + 1;
-                    progress.at(
-                        "parts of " + Check.PARTS, part + 1L - firstPart, Check.PARTS - firstPart);
+                    progress.at("parts of " + Check.PARTS, part + 1L - first, last - first);
                   });
-      new OwnerNumbers(
-              registry,
-              repair,
-              found ->
-                  print(
-                      new Check.Finding(found.code(), null, found.details(), found.mended()),
-                      output))
-          .check();
-      print(report, output);
+      if (share.index() == 0) {
+        new OwnerNumbers(
+                store.registry(),
+                repair,
+                found ->
+                    print(
+                        new Check.Finding(found.code(), null, found.details(), found.mended()),
+                        output))
+            .check();
+      }
+      print(report, share, output);
     } catch (ProblemException e) {
-      if (next[0] < Check.PARTS) {
-        output.note("resume with: pinfold cql check --from-part " + next[0]);
+      if (next[0] < last) {
+        output.note(
+            "resume with: pinfold cql check --from-part "
+                + next[0]
+                + (share.isWhole() ? "" : " --share " + share));
       }
       throw e;
     }
@@ -173,7 +183,7 @@ final class CqlCheckCommand implements Callable<Integer> {
             + (finding.mended() ? "  (repaired)" : ""));
   }
 
-  private static void print(Check.Report report, Output output) {
+  private static void print(Check.Report report, Share share, Output output) {
     if (output.isJson()) {
       output.json(report);
       return;
@@ -183,7 +193,10 @@ final class CqlCheckCommand implements Callable<Integer> {
             "%,d pins, %,d requests: %,d findings",
             report.pins(), report.requests(), report.findings()));
     if (!report.counted()) {
-      output.note("counts were not compared because the data changed during the check");
+      output.note(
+          share.isWhole()
+              ? "counts were not compared because the data changed during the check"
+              : "counts were not compared: the last share to finish does that, unless the data has changed");
     }
   }
 }

@@ -144,7 +144,7 @@ public final class PlanCommand implements Callable<Integer> {
       paramLabel = "N",
       description =
           "The number of Pinfold servers (default: one per 1,000 changes per second, at least"
-              + " 2, and up to 100 for a daily backup).")
+              + " 2, and up to 1,024 for a daily backup).")
   @Nullable String servers;
 
   @Option(

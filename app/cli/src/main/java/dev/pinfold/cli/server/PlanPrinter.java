@@ -11,6 +11,7 @@ import dev.pinfold.cql.capacity.Processors;
 import dev.pinfold.cql.capacity.Quantity;
 import dev.pinfold.cql.capacity.Sizes;
 import dev.pinfold.cql.capacity.TableLoad;
+import dev.pinfold.cql.capacity.TaskLoad;
 import dev.pinfold.cql.capacity.Work;
 import java.util.List;
 import java.util.Locale;
@@ -25,9 +26,10 @@ final class PlanPrinter {
           "Node write and streaming rates, and 1,000 changes/s per server, are assumptions: measure",
           "your own. Statements are counted from the code, and Paxos counts as three rows per replica.",
           "Cores are extrapolated from a benchmark of four servers on a slow machine.",
-          "Backup, restore and check rates are from that machine. The rate of peer repairs is assumed.");
+          "Backup, restore and check rates are from that machine. The rates of other tasks are assumed.");
 
   private static final int DRIVERS = 6;
+  private static final double RECORD_BYTES_MIN = 10e6;
   private static final double PERCENT = 100;
 
   private final Output output;
@@ -54,6 +56,8 @@ final class PlanPrinter {
             plan.processors(),
             "maintenance",
             plan.maintenance(),
+            "tasks",
+            plan.tasks(),
             "drivers",
             plan.drivers(),
             "findings",
@@ -69,6 +73,7 @@ final class PlanPrinter {
     cluster(plan);
     tables(plan.tables());
     work(plan);
+    tasks(plan.tasks());
     drivers(plan.drivers());
     findings(plan.findings());
     line("Measured %s on %s.", sizes.date(), sizes.engine());
@@ -130,14 +135,37 @@ final class PlanPrinter {
     line("%-20s %s", name, value);
   }
 
-  private void tables(List<TableLoad> tables) {
+  private void tasks(List<TaskLoad> tasks) {
+    line("%-24s %-13s %8s %6s  %s", "background task", "runs on", "items/s", "load", "items");
+    for (TaskLoad task : tasks) {
+      if (task.perSecond() > 0) {
+        String scope = task.scope().name().toLowerCase(Locale.ROOT).replace('_', ' ');
+        line(
+            "%-24s %-13s %8s %4.0f %%  %s",
+            task.tasks().getFirst(),
+            scope,
+            Quantity.count(task.perSecond()),
+            PERCENT * task.busiest(),
+            task.unit());
+      }
+    }
+    output.line("");
+  }
+
+  /// Omits the small kinds of records, which only the JSON has.
+  private void tables(List<TableLoad> all) {
+    List<TableLoad> tables =
+        all.stream()
+            .filter(table ->
+                !table.table().startsWith("registry.") || table.diskBytes() >= RECORD_BYTES_MIN)
+            .toList();
     line(
-        "%-24s %8s %10s %8s %8s %8s %8s %8s",
+        "%-26s %8s %10s %8s %8s %8s %8s %8s",
         "table", "rows", "partitions", "rows/p", "worst", "bytes/p", "worst", "disk");
     for (TableLoad table : tables) {
       if (table.rows() > 0) {
         line(
-            "%-24s %8s %10s %8s %8s %8s %8s %8s",
+            "%-26s %8s %10s %8s %8s %8s %8s %8s",
             table.table(),
             Quantity.count(table.rows()),
             Quantity.count(table.partitions()),
@@ -152,7 +180,7 @@ final class PlanPrinter {
     output.line("Partition size is limited by:");
     for (TableLoad table : tables) {
       if (table.rows() > 0) {
-        line("  %-24s %s", table.table(), table.bound());
+        line("  %-26s %s", table.table(), table.bound());
       }
     }
     output.line("");

@@ -55,9 +55,7 @@ class PlanCommandTest {
             "--owners=1e7",
             "--largest-owner=1e11");
     assertEquals(3, run.code(), run.out());
-    assertTrue(
-        run.out().contains("BROKEN check: 1346 days; the limit is 30 days, reached at 22.3 G pins"),
-        run.out());
+    assertTrue(run.out().contains("BROKEN registry.content-packs: a partition of"), run.out());
   }
 
   @Test

@@ -64,6 +64,7 @@ record BackupStartup(BackupConfig backup, Part.Context context, Archive archive,
               Backends.host() + "/" + UUID.randomUUID(),
               store.mover().serving()::now,
               Objects.requireNonNull(store.backends().cqlStore()).changeHistory(),
+              store.services().ranges(),
               archive,
               clock(),
               store.services().confirmedClock());

@@ -17,6 +17,7 @@ import dev.pinfold.node.metrics.NodeMetrics;
 import dev.pinfold.node.store.Backends;
 import dev.pinfold.node.store.UnfinishedRestore;
 import dev.pinfold.pinbackup.KeyspacePoint;
+import dev.pinfold.pins.Share;
 import dev.pinfold.pins.move.Backend;
 import dev.pinfold.pins.service.RestoreMark;
 import dev.pinfold.pins.state.Revocations;
@@ -32,11 +33,13 @@ import java.util.function.LongConsumer;
 
 /// Restores the backup of a keyspace into the configured store, which must be empty.
 ///
+/// @param share what this machine restores
 /// @param check whether to check the restored store before it may be served
 /// @param progress receives the number of lines read so far; may throw to cancel
 /// @param warnings receives a message for each damaged backup that is skipped
 public record ExportRestore(
     NodeConfig config,
+    Share share,
     RestoreMark.Role role,
     boolean check,
     LongConsumer progress,
@@ -62,10 +65,20 @@ public record ExportRestore(
   /// before anything is restored, because a partly restored store accepts no other export.
   public static KeyspacePoint choose(Archive archive, Moment moment, Consumer<String> warnings)
       throws IOException {
+    return choose(archive, moment, warnings, point -> point.open(archive));
+  }
+
+  /// Opens the lines of a restore point that the caller needs.
+  private interface Needed {
+    InputStream open(KeyspacePoint point) throws IOException;
+  }
+
+  private static KeyspacePoint choose(
+      Archive archive, Moment moment, Consumer<String> warnings, Needed needed) throws IOException {
     List<Export> candidates = Export.upTo(archive, moment);
     for (int i = 0; ; i++) {
       Export export = candidates.get(i);
-      try (InputStream in = export.open(archive)) {
+      try (InputStream in = needed.open(new KeyspacePoint(export, export.ended()))) {
         in.transferTo(OutputStream.nullOutputStream());
         return KeyspacePoint.after(export, archive, moment, warnings);
       } catch (ProblemException e) {
@@ -84,13 +97,15 @@ public record ExportRestore(
   public Restored run(Moment moment, boolean withDocuments) throws IOException {
     keepServersOut();
     try (Archive archive = Archives.open(Objects.requireNonNull(config.backup()))) {
-      KeyspacePoint point = choose(archive, moment, warnings);
-      Revocations revocations = revocationsAfter(point, archive, moment);
+      KeyspacePoint point = choose(archive, moment, warnings, each -> each.open(archive, share));
+      requireNewest(point, archive, moment);
+      Revocations revocations =
+          share.index() == 0 ? revocationsAfter(point, archive, moment) : new Revocations();
       try (Backends backends = backends();
-          InputStream in = point.open(archive)) {
+          InputStream in = point.open(archive, share)) {
         Backend into =
             config.store() == StoreKind.CQL
-                ? backends.cqlToLoad("the backup of " + point.export().ended(), null)
+                ? backends.cqlToLoad("the backup of " + point.export().ended(), null, share, true)
                 : backends.configured();
         Runnable finish =
             () -> {
@@ -100,10 +115,27 @@ public record ExportRestore(
                 markDocuments(archive, moment, into);
               }
             };
-        long pins = StateImport.run(in, into, progress, finish, role).pins();
+        long pins = StateImport.run(in, into, share, progress, warnings, finish, role).pins();
         UnfinishedRestore.end(config);
         return new Restored(point, pins);
       }
+    }
+  }
+
+  /// The other shares do not read this one's objects, so they would restore the damaged backup.
+  private void requireNewest(KeyspacePoint point, Archive archive, Moment moment) {
+    if (share.isWhole()) {
+      return;
+    }
+    Export newest = Export.upTo(archive, moment).getFirst();
+    if (!newest.ended().equals(point.export().ended())) {
+      throw new ProblemException(
+          Problem.of(
+              Problem.Kind.CORRUPT,
+              ErrorCodes.BACKUP_DAMAGED,
+              "the backup of "
+                  + newest.ended()
+                  + " is damaged: stop all shares, create the keyspace again, and restore an earlier time with --to"));
     }
   }
 
@@ -111,9 +143,11 @@ public record ExportRestore(
       throws IOException {
     Revocations revocations = new Revocations();
     KeyspacePoint last =
-        moment.equals(Moment.NEWEST) ? point : choose(archive, Moment.NEWEST, warnings);
+        moment.equals(Moment.NEWEST)
+            ? point
+            : choose(archive, Moment.NEWEST, warnings, each -> each.openRecords(archive));
     if (last.time().isAfter(point.time())) {
-      try (InputStream in = last.open(archive)) {
+      try (InputStream in = last.openRecords(archive)) {
         revocations.add(in, last.complete());
       }
     }
@@ -135,7 +169,8 @@ public record ExportRestore(
       return;
     }
     try (Backends backends = backends()) {
-      StateImport.begin(backends.configured());
+      StateImport.begin(
+          share.isWhole() ? backends.configured() : backends.cqlToLoad("", null, share, true));
     } catch (ProblemException e) {
       // The bulk load of an earlier attempt keeps them out already.
       if (!e.problem().code().equals(ErrorCodes.LOAD_UNFINISHED)) {

@@ -8,6 +8,7 @@ import dev.pinfold.node.config.value.SecretFile;
 import dev.pinfold.node.config.value.SecretFiles;
 import dev.pinfold.node.config.value.Setting;
 import dev.pinfold.node.config.value.ValueTypes;
+import dev.pinfold.pins.KeyRange;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -19,9 +20,11 @@ import java.util.regex.Matcher;
 import org.jspecify.annotations.Nullable;
 
 /// The configuration of one change feed.
+///
 /// @param url the sink's URL or an absolute directory path; empty for Algolia's default hosts
 /// @param there the name of the target index, table, schema, collection or folder
 /// @param collection the source collection; null for pins
+/// @param range the pins that the feed delivers
 /// @param fields the document fields that become columns or properties
 /// @param partitionKey the field by whose month a PostgreSQL table is partitioned, or null
 /// @param graph null unless documents are written to Neo4j
@@ -37,6 +40,7 @@ public record FeedConfig(
     String there,
     @Nullable String collection,
     List<String> where,
+    KeyRange range,
     List<DocumentField> fields,
     @Nullable DocumentField partitionKey,
     @Nullable GraphMapping graph,
@@ -51,6 +55,7 @@ public record FeedConfig(
     Duration alertAfter) {
 
   /// The settings for AWS Signature Version 4.
+  ///
   /// @param credentials an AWS credentials file; null for the environment or the provider chain
   public record Signing(String region, @Nullable Path credentials) {}
 
@@ -94,6 +99,7 @@ public record FeedConfig(
                     : keys.feed.replace('-', '_')),
             what.equals("pins") ? null : what.substring(what.indexOf('/') + 1),
             Objects.requireNonNullElse(where, List.of()),
+            KeyRange.ALL,
             fields,
             partitionKey(reader, keys, fields),
             graph(reader, keys),
@@ -244,6 +250,9 @@ public record FeedConfig(
     if (collection != null) {
       unused.add(keys.where);
     }
+    if (collection != null || to == SinkKind.PARQUET || to == SinkKind.NEO4J) {
+      unused.add(keys.parts);
+    }
     boolean isTable = collection != null && to == SinkKind.POSTGRESQL;
     boolean isGraph = collection != null && to == SinkKind.NEO4J;
     if (!isTable) {
@@ -256,6 +265,40 @@ public record FeedConfig(
       unused.add(keys.fields);
     }
     return unused;
+  }
+
+  /// Returns the feeds that divide this one's pins.
+  ///
+  /// @param count a power of two
+  List<FeedConfig> divided(int count) {
+    return count == 1
+        ? List.of(this)
+        : KeyRange.ALL.at(Integer.numberOfTrailingZeros(count)).stream()
+            .map(part -> part(part, (part.index() + 1) + "of" + count))
+            .toList();
+  }
+
+  private FeedConfig part(KeyRange part, String suffix) {
+    return new FeedConfig(
+        name + "-" + suffix,
+        to,
+        url,
+        there + "_" + suffix,
+        collection,
+        where,
+        part,
+        fields,
+        partitionKey,
+        graph,
+        user,
+        secret,
+        defaultCredentials,
+        signing,
+        authorities,
+        bucket,
+        heartbeat,
+        checkEvery,
+        alertAfter);
   }
 
   /// Describes the feed's destination.

@@ -46,6 +46,7 @@ final class FeedSettings {
   final Setting<@Nullable String> name;
   final Setting<String> what;
   final Setting<@Nullable List<String>> where;
+  final Setting<Integer> parts;
   final Setting<List<DocumentField>> fields;
   final Setting<@Nullable String> partitionByMonth;
   final Setting<@Nullable String> node;
@@ -95,6 +96,16 @@ final class FeedSettings {
                     "NAME, PREFIX*, K/N, each optionally negated with !",
                     (term, _) -> OwnerChoice.isTerm(term) ? term : null)),
             "Owners whose pins the feed delivers. null selects all owners.");
+    parts =
+        keys.define(
+            "parts",
+            ValueTypes.scalar(
+                "a power of two up to 64",
+                "1, 2, 4, 8, 16, 32, 64",
+                (text, _) -> text.matches("1|2|4|8|16|32|64") ? Integer.valueOf(text) : null),
+            "1",
+            "Number of feeds that divide the pins by range, so that several servers deliver them."
+                + " Each has its own index, table, schema or collection.");
     fields =
         keys.define(
             "fields",

@@ -22,7 +22,10 @@ import dev.pinfold.node.config.value.StoreKind;
 import dev.pinfold.node.documents.DocumentStore;
 import dev.pinfold.node.part.Part;
 import dev.pinfold.node.store.Store;
+import dev.pinfold.pins.KeyRange;
 import dev.pinfold.pins.RequestIndex;
+import dev.pinfold.pins.background.Duty;
+import dev.pinfold.pins.background.Ranges;
 import dev.pinfold.pins.move.Serving;
 import dev.pinfold.pins.service.RestoreMark;
 import dev.pinfold.shards.router.ShardedDatabase;
@@ -38,8 +41,7 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Runs the change feeds of a writable node, and selects the index for its searches.
-/// Thread-safe.
+/// Runs the change feeds of a writable node, and selects the index for its searches. Thread-safe.
 final class FeedWork implements Feeds, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(FeedWork.class);
 
@@ -59,6 +61,7 @@ final class FeedWork implements Feeds, AutoCloseable {
   private final Serving serving;
   private final Clock clock;
   private final RestoreMark mark;
+  private final Ranges ranges;
   private final PinSource pins;
   private final SearchIndex index;
   private final List<Feed> running = new CopyOnWriteArrayList<>();
@@ -74,6 +77,7 @@ final class FeedWork implements Feeds, AutoCloseable {
     this.clock = store.services().clock();
     this.pins = SearchIndex.pins(store);
     this.index = index;
+    this.ranges = store.services().ranges();
     this.mark = store.services().work().restoreMark();
   }
 
@@ -97,16 +101,21 @@ final class FeedWork implements Feeds, AutoCloseable {
 
   private Feed startPins(FeedConfig named) {
     Sink sink = sink(named);
-    PinSource all = named.to() == SinkKind.POSTGRESQL ? pins.withEvents() : pins;
+    PinSource all =
+        (named.to() == SinkKind.POSTGRESQL ? pins.withEvents() : pins).within(named.range());
     Source source =
         named.where().isEmpty() ? all : new ChosenPins(all, new OwnerChoice(named.where()));
-    if (named.name().equals(config.searched())) {
-      search = ((OpenSearchSink) sink).index(pins);
+    if (config.searched().indexOf(named) == 0) {
+      search =
+          ((OpenSearchSink) sink)
+              .index(pins, config.searched().stream().map(FeedConfig::there).toList());
     }
     Notes notes = new Notes.InRegistry(serving.registry(), named.name());
-    return run(
-        new Feed(Sinks.plan(named, sink), source, sink, notes, clock),
-        () -> serving.name().equals(StoreKind.CQL.word()));
+    Feed feed = new Feed(Sinks.plan(named, sink), source, sink, notes, clock);
+    if (!named.range().equals(KeyRange.ALL)) {
+      feed.assignWhile(() -> ranges.holds(Duty.HOUSEKEEPING, named.range().first()));
+    }
+    return run(feed, () -> serving.name().equals(StoreKind.CQL.word()));
   }
 
   /// A feed's notes are stored with its documents, because shard nodes may share no pin store. For
@@ -138,11 +147,8 @@ final class FeedWork implements Feeds, AutoCloseable {
       if (closed) {
         feed.close();
       } else {
-        feed.suspendWhile(
-            () ->
-                mark.isCopy()
-                    ? "the server is a restored copy; see `pinfold backup status`"
-                    : null);
+        feed.suspendWhile(() ->
+            mark.isCopy() ? "the server is a restored copy; see `pinfold backup status`" : null);
         running.add(feed);
         feed.start(isShared);
       }

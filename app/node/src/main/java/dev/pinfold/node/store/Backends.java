@@ -20,6 +20,7 @@ import dev.pinfold.node.config.NodeConfig;
 import dev.pinfold.node.config.value.StoreKind;
 import dev.pinfold.node.lifecycle.Closing;
 import dev.pinfold.node.metrics.NodeMetrics;
+import dev.pinfold.pins.Share;
 import dev.pinfold.pins.documents.DocumentPinStore;
 import dev.pinfold.pins.documents.DocumentRegistry;
 import dev.pinfold.pins.move.Backend;
@@ -127,7 +128,11 @@ public final class Backends implements Mover.Opener, AutoCloseable {
       backend =
           switch (kind) {
             case EMBEDDED, REPLICATED -> embedded(replicated == null ? openDatabase() : replicated);
-            case CQL -> cql(kind == config.store() ? null : loadOptions("migration", null));
+            case CQL ->
+                cql(
+                    kind == config.store()
+                        ? null
+                        : loadOptions("migration", null, Share.WHOLE, false));
           };
       opened.put(kind, backend);
     }
@@ -173,14 +178,19 @@ public final class Backends implements Mover.Opener, AutoCloseable {
 
   /// Opens the CQL store for [a bulk load][dev.pinfold.pins.MovablePinStore#bulkLoad].
   ///
-  /// @param source see [LoadOptions]
-  public synchronized Backend cqlToLoad(String source, LoadOptions.@Nullable SsTables sstables) {
-    return cql(loadOptions(source, sstables));
+  /// See [LoadOptions] for the parameters.
+  public synchronized Backend cqlToLoad(
+      String source, LoadOptions.@Nullable SsTables sstables, Share share, boolean repeatable) {
+    return cql(loadOptions(source, sstables, share, repeatable));
   }
 
-  private LoadOptions loadOptions(String source, LoadOptions.@Nullable SsTables sstables) {
-    Path work = config.data().resolve("load-" + config.cql().session().keyspace());
-    return new LoadOptions(work, source, sstables);
+  private LoadOptions loadOptions(
+      String source, LoadOptions.@Nullable SsTables sstables, Share share, boolean repeatable) {
+    String name =
+        "load-"
+            + config.cql().session().keyspace()
+            + (share.isWhole() ? "" : "-" + (share.index() + 1));
+    return new LoadOptions(config.data().resolve(name), source, sstables, share, repeatable);
   }
 
   /// @param load null unless the store may be the target of a bulk load

@@ -26,6 +26,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// An open pin store with the services on it. Leaders and followers each open one.
+///
 /// @param mover selects the active store and migrates pins between stores
 /// @param buckets rate limit buckets; null unless they are shared with other servers
 /// @param alerts supplies the alerts of the caches
@@ -41,6 +42,7 @@ public record Store(
     Runnable purgeGateway) {
 
   /// Opens the configured store of `backends`, and closes `backends` with `closing`.
+  ///
   /// @throws dev.pinfold.base.ProblemException such as `directory_in_use` or `store_unsuitable`
   public static Store open(
       NodeConfig config, Backends backends, NodeMetrics metrics, Clock clock, Closing closing) {
@@ -74,6 +76,8 @@ public record Store(
             clock,
             new SecureRandom());
     mark.set(services.work().restoreMark());
+    services.ranges().setName(Backends.host() + ":" + config.data().toAbsolutePath().normalize());
+    closing.add("ranges", services.ranges()::leave);
     services.peers().limitRepairs(config.repair());
     if (!config.countHealth()) {
       services.health().disable();

@@ -11,7 +11,6 @@ import dev.pinfold.http.admin.parts.WebhooksResource;
 import dev.pinfold.mongo.language.Context;
 import dev.pinfold.node.config.NodeConfig;
 import dev.pinfold.node.config.WebhooksConfig;
-import dev.pinfold.node.config.value.StoreKind;
 import dev.pinfold.node.doctor.Finding;
 import dev.pinfold.node.doctor.RunningServer;
 import dev.pinfold.node.lifecycle.Closing;
@@ -58,14 +57,7 @@ public record WebhooksPart(@Nullable OtherServers members) implements Part {
         new WebhookKeys(
             context.store().config(), services.registry(), otherServers(context.store()));
     Dispatcher dispatcher =
-        new Dispatcher(
-            services,
-            stores,
-            serving::lastSwitch,
-            () -> serving.name().equals(StoreKind.CQL.word()),
-            transport,
-            keys,
-            config.delivery());
+        new Dispatcher(services, stores, serving::lastSwitch, transport, keys, config.delivery());
     context.closing().add("webhooks", dispatcher::close);
     dispatcher.start();
     Webhooks webhooks = new Webhooks(services, stores, transport, keys);

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.standardwebhooks.exceptions.WebhookVerificationException;
+import dev.pinfold.base.PeriodicTask;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.base.access.AddressPolicy;
 import dev.pinfold.base.access.Network;
@@ -52,6 +53,7 @@ import dev.pinfold.pins.service.Peer;
 import dev.pinfold.pins.service.Quota;
 import dev.pinfold.pins.service.Services;
 import dev.pinfold.pins.service.Wish;
+import dev.pinfold.pins.testkit.SharedStore;
 import dev.pinfold.systems.Poll;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -107,6 +109,7 @@ class DeliveryTest {
   private Services services;
   private HttpTransport transport;
   private Webhooks webhooks;
+  private final List<PeriodicTask> renewals = new ArrayList<>();
   private Dispatcher dispatcher;
   private Receiver receiver;
   private Owner alice;
@@ -173,6 +176,7 @@ class DeliveryTest {
   @AfterEach
   void close() {
     stop();
+    renewals.forEach(PeriodicTask::close);
     transport.close();
     receiver.close();
     store.close();
@@ -181,14 +185,26 @@ class DeliveryTest {
   private void start(List<Duration> retries) {
     dispatcher =
         new Dispatcher(
-            services,
-            () -> active,
-            switches,
-            () -> false,
-            transport,
-            keys,
-            new DeliveryPolicy(retries, 1_000));
+            services, () -> active, switches, transport, keys, new DeliveryPolicy(retries, 1_000));
     dispatcher.start();
+  }
+
+  /// Returns the services of one of several servers, which renews its ranges in the background.
+  private Services sharedServer(String name) {
+
+    Services server =
+        Services.over(
+            new SharedStore(store),
+            services.registry(),
+            ReadCache.NONE,
+            services.settings(),
+            Duration.ofDays(1),
+            clock,
+            new SecureRandom());
+    server.ranges().setName(name);
+    renewals.add(PeriodicTask.every("ranges", Duration.ofMillis(50), server.ranges()::step));
+    renewals.getLast().start();
+    return server;
   }
 
   private void stop() {
@@ -673,12 +689,12 @@ class DeliveryTest {
     WebhookKeys none = new WebhookKeys(elsewhere, services.registry(), _ -> lacking);
     DeliveryPolicy policy = new DeliveryPolicy(SOON, 1_000);
     try (Dispatcher keyless =
-        new Dispatcher(services, () -> active, switches, () -> true, transport, none, policy)) {
+        new Dispatcher(sharedServer("keyless"), () -> active, switches, transport, none, policy)) {
       keyless.start();
       pin(alice, 1);
       await(() -> count(State.PENDING) == 1);
       dispatcher =
-          new Dispatcher(services, () -> active, switches, () -> true, transport, keys, policy);
+          new Dispatcher(sharedServer("keyed"), () -> active, switches, transport, keys, policy);
       dispatcher.start();
       await(() -> !receiver.received.isEmpty());
       verify(secret, receiver.received.getFirst());
@@ -955,13 +971,7 @@ class DeliveryTest {
     clock.shift = Duration.ofMinutes(1);
     dispatcher =
         new Dispatcher(
-            services,
-            () -> active,
-            switches,
-            () -> false,
-            transport,
-            keys,
-            new DeliveryPolicy(LATE, 100_000));
+            services, () -> active, switches, transport, keys, new DeliveryPolicy(LATE, 100_000));
     dispatcher.start();
     await(() ->
         webhooks.queue(hook).page(_ -> true, Long.MAX_VALUE, 1).messages().stream()
@@ -974,25 +984,18 @@ class DeliveryTest {
   }
 
   @Test
-  void serverThatCountsHealthTakesTheLeaseFromOneThatDoesNot() throws Exception {
-    Services other =
-        Services.over(
-            store,
-            services.registry(),
-            ReadCache.NONE,
-            services.settings(),
-            Duration.ofDays(1),
-            clock,
-            new SecureRandom());
+  void sharedStore_serverWithoutHealthCounts_getsThemFromAnother() throws Exception {
+    Services other = sharedServer("other");
+
     other.health().disable();
     DeliveryPolicy policy = new DeliveryPolicy(SOON, 1_000);
     try (Dispatcher standby =
-        new Dispatcher(other, () -> active, switches, () -> true, transport, keys, policy)) {
+        new Dispatcher(other, () -> active, switches, transport, keys, policy)) {
       standby.start();
       pin(alice, 1);
       await(() -> !receiver.received.isEmpty());
-      dispatcher =
-          new Dispatcher(services, () -> active, switches, () -> true, transport, keys, policy);
+      services = sharedServer("counting");
+      dispatcher = new Dispatcher(services, () -> active, switches, transport, keys, policy);
       dispatcher.start();
       advanceUntil("pin.unavailable", 1);
     }

@@ -1,6 +1,7 @@
 package dev.pinfold.contentbackup.archive;
 
 import com.fasterxml.jackson.annotation.JsonAutoDetect;
+import dev.pinfold.pins.KeyRange;
 import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.records.RecordKind;
 import dev.pinfold.pins.records.RecordTable;
@@ -8,6 +9,7 @@ import java.time.Clock;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.SequencedSet;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -24,6 +26,7 @@ final class ArchiveState {
 
   private static final String PROGRESS = "progress";
   private static final String TOTALS = "totals";
+  private static final String RANGE = "range ";
 
   /// A stored set of at most [#LIST_MAX] items, in the order of insertion.
   enum WorkList {
@@ -46,6 +49,7 @@ final class ArchiveState {
   static final class Progress {
     /// The location and the restore id for which the index was built.
     String location = "";
+
     String restore = "";
 
     boolean ready;
@@ -56,7 +60,29 @@ final class ArchiveState {
     /// No retention period starts before this retention time.
     long retentionFloor;
 
-    /// The last pack of the running review pass: empty at its start, and null between passes.
+    /// The numbers of the latest passes, which each range has to finish.
+    long syncPass;
+
+    long reviewPass;
+
+    /// The end of each of these passes, in milliseconds since 1970; 0 while it runs.
+    long syncEnded;
+
+    long reviewEnded;
+  }
+
+  /// The progress in the packs of one range.
+  @JsonAutoDetect(fieldVisibility = JsonAutoDetect.Visibility.ANY)
+  static final class RangeProgress {
+    /// The last finished sync, the packs that it found, and whether the index lacked any.
+    long synced;
+
+    @Nullable Totals counted;
+    boolean added;
+
+    /// The last review that has started, and its last pack; null once it has finished.
+    long reviewPass;
+
     @Nullable String reviewed;
 
     /// The last pack that was sampled.
@@ -67,6 +93,8 @@ final class ArchiveState {
 
   private static final RecordTable<Progress> PROGRESS_TABLE =
       RecordTable.of(RecordKind.CONTENT_ARCHIVE, Progress.class);
+  private static final RecordTable<RangeProgress> RANGES =
+      RecordTable.of(RecordKind.CONTENT_ARCHIVE, RangeProgress.class);
   private static final RecordTable<Totals> TOTALS_TABLE =
       RecordTable.of(RecordKind.CONTENT_ARCHIVE, Totals.class);
   private static final RecordTable<Items> LISTS =
@@ -92,6 +120,26 @@ final class ArchiveState {
     PROGRESS_TABLE.edit(
         registry,
         PROGRESS,
+        progress -> {
+          change.accept(progress);
+          return progress;
+        });
+  }
+
+  RangeProgress progress(KeyRange range) {
+    return RANGES.getOrDefault(registry, RANGE + range);
+  }
+
+  List<RangeProgress> progress(List<KeyRange> ranges) {
+    Map<String, RangeProgress> stored = RANGES.list(registry, RANGE, "", Integer.MAX_VALUE);
+    return ranges.stream().map(range -> RANGES.orDefault(stored.get(RANGE + range))).toList();
+  }
+
+  /// Changes the progress of a range, and returns the result.
+  RangeProgress changeProgress(KeyRange range, Consumer<RangeProgress> change) {
+    return RANGES.edit(
+        registry,
+        RANGE + range,
         progress -> {
           change.accept(progress);
           return progress;

@@ -3,14 +3,22 @@ package dev.pinfold.contentbackup.archive;
 import dev.pinfold.backup.Archive;
 import dev.pinfold.backup.targets.Target;
 import dev.pinfold.base.ErrorCodes;
+import dev.pinfold.base.Interval;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.contentbackup.archive.ArchiveState.WorkList;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
+import dev.pinfold.pins.KeyRange;
+import dev.pinfold.pins.PinStore;
+import dev.pinfold.pins.background.Duty;
 import dev.pinfold.pins.background.Lease;
+import dev.pinfold.pins.background.Ranges;
 import dev.pinfold.pins.service.Services;
+import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
@@ -31,6 +39,11 @@ public final class ContentArchive implements AutoCloseable {
   private final AtomicLong reviewRequests = new AtomicLong();
   private long storedReviewRequests;
   private @Nullable Maintenance maintenance;
+  private final Map<KeyRange, RangeMaintenance> held = new HashMap<>();
+
+  /// A remote store is polled less often while nothing is due.
+  private final Interval polls;
+
   private volatile Snapshot snapshot = new Snapshot(false, 0, Totals.NONE, 0);
 
   /// Creates the archive without accessing the target or the store.
@@ -41,6 +54,10 @@ public final class ContentArchive implements AutoCloseable {
       Target target, byte @Nullable [] key, Services services, ArchiveOptions options) {
     this.parts = ArchiveParts.of(target, key, services, options);
     this.lease = new MaintenanceLease(parts.state(), services, parts.publisher().newId());
+    this.polls =
+        new Interval(
+            services.clock(),
+            services.store().isShared() ? services.store().idlePollInterval() : Duration.ZERO);
   }
 
   /// Checks that a target can be read with a key. It writes nothing.
@@ -59,29 +76,67 @@ public final class ContentArchive implements AutoCloseable {
     if (requests != storedReviewRequests) {
       parts.state().changeProgress(progress -> progress.reviewRequested = true);
       storedReviewRequests = requests;
+    } else if (!polls.isDue()) {
+      return false;
     }
     Lease.Claim claim = lease.acquire();
     if (claim != Lease.Claim.KEPT) {
       maintenance = null;
     }
     if (claim != Lease.Claim.DENIED && maintenance == null) {
-      maintenance = new Maintenance(parts, lease, verifiedBytes);
+      maintenance = new Maintenance(parts, lease);
+      held.clear();
     }
+    ArchiveState.Progress progress = null;
     try {
       parts.ownership().refresh(maintenance != null);
-      return maintenance != null && !parts.ownership().isMissing() && maintenance.step();
+      ArchiveState.Progress read = parts.state().progress();
+      boolean more = !parts.ownership().isMissing() && maintain(read);
+      if (!more) {
+        progress = read;
+        polls.restart();
+      }
+      return more;
     } finally {
-      readSnapshot();
+      readSnapshot(progress == null ? parts.state().progress() : progress);
     }
   }
 
-  private void readSnapshot() {
+  private boolean maintain(ArchiveState.Progress progress) {
+    Ranges ranges = parts.services().ranges();
+    PinStore store = parts.services().store();
+    // A server of release 1.0.0 maintains all packs while it has the lease.
+    boolean divided = store.isShared() && store.isUpgraded();
+    List<KeyRange> all =
+        KeyRange.ALL.at(divided ? Math.min(ranges.level(), PackRange.LEVEL_MAX) : 0);
+    List<KeyRange> own =
+        all.stream()
+            .filter(range ->
+                divided ? ranges.holds(Duty.CONTENT_BACKUP, range.first()) : maintenance != null)
+            .toList();
+    held.keySet().retainAll(own);
+    if (maintenance != null && maintenance.step(progress, all)) {
+      return true;
+    }
+    boolean more = false;
+    for (KeyRange range : own) {
+      more |=
+          held.computeIfAbsent(
+                  range,
+                  _ -> new RangeMaintenance(parts, new PackRange(range), lease, verifiedBytes))
+              .step(progress);
+    }
+    return more;
+  }
+
+  private void readSnapshot(ArchiveState.Progress progress) {
     ArchiveState state = parts.state();
-    ArchiveState.Progress progress = state.progress();
-    boolean ready = parts.ownership().isIndexReady(progress);
     snapshot =
         new Snapshot(
-            ready, progress.generation, state.totals(), state.items(WorkList.DAMAGED).size());
+            parts.ownership().isIndexReady(progress),
+            progress.generation,
+            state.totals(),
+            state.items(WorkList.DAMAGED).size());
   }
 
   /// Returns whether the index has caught up with the manifests, and the backup is not missing.
@@ -183,10 +238,10 @@ public final class ContentArchive implements AutoCloseable {
   /// Gives up a backup that is missing from the target, so that all pins are exported again.
   ///
   /// @throws ProblemException `backup_not_ready` if it is not missing, or the store is a restored
-  /// copy
+  ///   copy
   public void startNew() {
     parts.ownership().startNew();
-    readSnapshot();
+    readSnapshot(parts.state().progress());
   }
 
   /// Returns the rule for the content that belongs in the archive.

@@ -8,8 +8,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// One pass that makes the index agree with a listing of the target. It reads only the manifests
-/// that the index lacks.
+/// One pass that makes the index agree with a listing of a range of the target. It reads only the
+/// manifests that the index lacks.
 ///
 /// Not thread-safe.
 final class IndexSync {
@@ -18,13 +18,14 @@ final class IndexSync {
 
   /// The number of listings and packs in one step, and the time after which a step ends early.
   private static final int STEP_ITEMS = 512;
+
   private static final long STEP_MILLIS = 1_000;
 
   private final ArchiveParts parts;
   private final ContentIndex index;
   private final ArchiveState state;
   private final long retentionTime;
-  private final Totals totalsBefore;
+  private final PackRange range;
   private final SortedMap<String, Integer> orphans = new TreeMap<>();
 
   /// The packs in the damaged list that neither the index nor the target has shown so far.
@@ -32,20 +33,33 @@ final class IndexSync {
 
   /// The indexed packs that are read but not yet compared, and the position of that read.
   private final TreeMap<String, ContentIndex.Pack> known = new TreeMap<>();
-  private @Nullable String readUpTo = "";
+
+  private @Nullable String readUpTo;
 
   private int nextFolder;
   private SortedMap<String, PackStore.Listing> listed = new TreeMap<>();
   private Totals counted = Totals.NONE;
   private boolean added;
 
-  IndexSync(ArchiveParts parts, long retentionTime) {
+  IndexSync(ArchiveParts parts, PackRange range, long retentionTime) {
     this.parts = parts;
     this.index = parts.index();
     this.state = parts.state();
     this.retentionTime = retentionTime;
-    this.totalsBefore = state.totals();
+    this.range = range;
+    this.readUpTo = range.start();
+    this.nextFolder = range.firstFolder();
     this.unseen = state.items(WorkList.DAMAGED);
+    unseen.removeIf(pack -> !range.contains(pack));
+  }
+
+  Totals counted() {
+    return counted;
+  }
+
+  /// Returns whether the index lacked a pack.
+  boolean hasAdded() {
+    return added;
   }
 
   /// Continues the pass, also after an exception, and returns whether it is complete.
@@ -59,7 +73,7 @@ final class IndexSync {
         listed.remove(pack);
         known.remove(pack);
         unseen.remove(pack);
-      } else if (nextFolder < PackStore.FOLDERS) {
+      } else if (nextFolder < range.endFolder()) {
         listFolder();
       } else {
         finish();
@@ -116,10 +130,8 @@ final class IndexSync {
         index.add(manifest);
       }
       if (present < manifest.objects()) {
-        parts.withMemory(
-            () ->
-                index.markDamaged(
-                    id, manifest.damagedIn(present, parts.store().object(id, present))));
+        parts.withMemory(() ->
+            index.markDamaged(id, manifest.damagedIn(present, parts.store().object(id, present))));
       }
       counted = counted.plus(Totals.of(manifest));
     }
@@ -144,18 +156,9 @@ final class IndexSync {
   }
 
   private void finish() {
-    if (!counted.equals(totalsBefore)) {
-      // Corrects a crash between a pack's record and the totals, unless packs changed meanwhile.
-      state.changeTotals(totals -> totals.equals(totalsBefore) ? counted : totals);
-    }
     state.remove(WorkList.DAMAGED, List.copyOf(unseen));
-    if (added || !state.progress().ready) {
-      state.nextGeneration();
-      state.changeProgress(progress -> progress.ready = true);
-      added = false;
-    }
     if (parts.ownership().mayDelete()) {
-      new Orphans(parts).collect(orphans, retentionTime);
+      new Orphans(parts, range).collect(orphans, retentionTime);
     }
   }
 }

@@ -1,42 +1,41 @@
 package dev.pinfold.contentbackup.archive;
 
-import dev.pinfold.base.ProblemException;
 import dev.pinfold.contentbackup.archive.ArchiveState.Progress;
-import dev.pinfold.contentbackup.archive.ArchiveState.WorkList;
+import dev.pinfold.pins.KeyRange;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
-import java.util.SequencedSet;
-import java.util.concurrent.atomic.LongAdder;
+import java.util.Objects;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Schedules the syncs, reviews and samples while this server has the [MaintenanceLease].
+/// Starts the syncs and reviews while this server has the [MaintenanceLease], and ends each when
+/// the [RangeMaintenance] of all ranges has finished it.
 ///
 /// Not thread-safe.
 final class Maintenance {
-
   private static final Duration INTERVAL = Duration.ofHours(6);
-
-  /// The number of packs in one step of a review pass, and the pins after which it ends early.
-  private static final int STEP_PACKS = 32;
-  private static final int STEP_PINS = 1_000;
 
   private final ArchiveParts parts;
   private final ArchiveState state;
   private final MaintenanceLease lease;
-  private final Sampler sampler;
+  private final Clock clock;
   private final PassSchedule syncs;
   private final PassSchedule reviews;
-  private @Nullable IndexSync sync;
+
+  /// The totals at the start of the running sync, or null if another server has started it.
+  private @Nullable Totals totalsBefore;
+
   private boolean advancing;
 
-  Maintenance(ArchiveParts parts, MaintenanceLease lease, LongAdder verifiedBytes) {
+  Maintenance(ArchiveParts parts, MaintenanceLease lease) {
     this.parts = parts;
     this.state = parts.state();
     this.lease = lease;
-    this.sampler = new Sampler(parts, verifiedBytes);
-    Clock clock = parts.services().clock();
-    this.syncs = new PassSchedule(clock, INTERVAL);
+    this.clock = parts.services().clock();
+    // The start of one of several servers is no reason to read the whole archive.
+    Progress last = parts.services().store().isShared() ? state.progress() : new Progress();
+    this.syncs = new PassSchedule(clock, INTERVAL, last.syncEnded);
     // A review must see a pin's events before the store deletes them.
     long shortest =
         Math.min(
@@ -44,113 +43,96 @@ final class Maintenance {
             parts.services().settings().operationsKept().toMillis());
     this.reviews =
         new PassSchedule(
-            clock, Duration.ofMillis(Math.clamp(shortest / 8, 1_000, INTERVAL.toMillis())));
+            clock,
+            Duration.ofMillis(Math.clamp(shortest / 8, 1_000, INTERVAL.toMillis())),
+            last.reviewEnded);
   }
 
-  /// Does a limited amount of work, and returns whether more is due.
-  boolean step() {
+  /// Starts or ends a pass, and returns whether it did.
+  boolean step(Progress progress, List<KeyRange> ranges) {
     boolean mayDelete = parts.ownership().mayDelete();
     if (mayDelete) {
       lease.advance(advancing);
     }
     advancing = mayDelete;
-    Progress progress = resetIfOutdated();
-    if (sync == null && (!progress.ready || syncs.isDue(progress.syncRequested))) {
-      state.changeProgress(next -> next.syncRequested = false);
-      sync = new IndexSync(parts, lease.retentionTime());
-      syncs.start();
-    }
-    // No review runs during a sync, because its deletions would outdate the listing.
-    if (sync != null) {
-      if (sync.step()) {
-        sync = null;
-        syncs.end();
-      }
+    if (!parts.ownership().isIndexOf(progress)) {
+      // After a restore or a change of target, the index is distrusted and all retention restarts.
+      startSync(next -> {
+        next.location = parts.store().location();
+        next.restore = parts.ownership().restoreId();
+        next.ready = false;
+        next.reviewRequested = true;
+        next.retentionFloor = lease.retentionTime();
+      });
       return true;
     }
-    boolean more = mayDelete && continuePass(progress);
-    more |= parts.ownership().obstacle() == null && sampler.step();
-    more |= mayDelete && reviewDuePack(progress);
-    return more;
+    if (progress.syncPass > 0 && progress.syncEnded == 0) {
+      return endSync(progress, state.progress(ranges));
+    }
+    if (!progress.ready || syncs.isDue(progress.syncRequested)) {
+      startSync(_ -> {});
+      return true;
+    }
+    if (progress.reviewPass > 0 && progress.reviewEnded == 0) {
+      return endReview(progress.reviewPass, state.progress(ranges));
+    }
+    return mayDelete && reviews.isDue(progress.reviewRequested) && startReview();
   }
 
-  /// Distrusts the index and restarts all retention periods after a restore or a change of target.
-  private Progress resetIfOutdated() {
-    String location = parts.store().location();
-    String restore = parts.ownership().restoreId();
-    Progress progress = state.progress();
-    if (progress.location.equals(location) && progress.restore.equals(restore)) {
-      return progress;
-    }
-    sync = null;
+  private void startSync(Consumer<Progress> change) {
+    totalsBefore = state.totals();
     state.changeProgress(
-        next -> {
-          next.location = location;
-          next.restore = restore;
-          next.ready = false;
-          next.reviewRequested = true;
-          next.retentionFloor = lease.retentionTime();
-        });
-    return state.progress();
+        change.andThen(next -> {
+          next.syncRequested = false;
+          next.syncPass++;
+          next.syncEnded = 0;
+        }));
+    syncs.start();
   }
 
-  private boolean continuePass(Progress progress) {
-    String after = progress.reviewed;
-    if (after == null) {
-      if (!reviews.isDue(progress.reviewRequested)) {
-        return false;
-      }
-      state.changeProgress(
-          next -> {
-            next.reviewRequested = false;
-            next.reviewed = "";
-          });
-      reviews.start();
-      after = "";
-    }
-    List<ContentIndex.Pack> packs = parts.index().packs(after, STEP_PACKS);
-    long pins = 0;
-    for (ContentIndex.Pack pack : packs) {
-      try {
-        review(pack.id(), progress);
-      } catch (ProblemException e) {
-        // The pack is retried separately, so that it cannot block the pass.
-        state.add(WorkList.DUE, List.of(pack.id()));
-        state.changeProgress(next -> next.reviewed = pack.id());
-        throw e;
-      }
-      pins += pack.totals().pins();
-      if (pins >= STEP_PINS || (packs.size() == STEP_PACKS && pack.equals(packs.getLast()))) {
-        state.changeProgress(next -> next.reviewed = pack.id());
-        return true;
-      }
-    }
-    state.changeProgress(next -> next.reviewed = null);
-    reviews.end();
-    return false;
-  }
-
-  private boolean reviewDuePack(Progress progress) {
-    SequencedSet<String> due = state.items(WorkList.DUE);
-    if (due.isEmpty()) {
+  private boolean endSync(Progress progress, List<ArchiveState.RangeProgress> ranges) {
+    if (ranges.stream().anyMatch(range -> range.synced != progress.syncPass)) {
       return false;
     }
-    List<String> first = List.of(due.getFirst());
-    state.remove(WorkList.DUE, first);
-    try {
-      review(due.getFirst(), progress);
-    } catch (ProblemException e) {
-      state.add(WorkList.DUE, first);
-      throw e;
+    Totals counted =
+        ranges.stream()
+            .map(range -> Objects.requireNonNull(range.counted))
+            .reduce(Totals.NONE, Totals::plus);
+    if (totalsBefore != null && !counted.equals(totalsBefore)) {
+      // Corrects a crash between a pack's record and the totals, unless packs changed meanwhile.
+      state.changeTotals(totals -> totals.equals(totalsBefore) ? counted : totals);
     }
-    return due.size() > 1;
+    if (!progress.ready || ranges.stream().anyMatch(range -> range.added)) {
+      state.nextGeneration();
+    }
+    state.changeProgress(next -> {
+      if (next.syncPass == progress.syncPass) {
+        next.ready = true;
+        next.syncEnded = clock.millis();
+      }
+    });
+    totalsBefore = null;
+    syncs.end();
+    return true;
   }
 
-  private void review(String pack, Progress progress) {
-    Manifest manifest = parts.index().manifest(pack);
-    if (manifest != null) {
-      lease.advance(true);
-      new PackReview(parts, manifest, lease.retentionTime(), progress.retentionFloor).run();
+  private boolean startReview() {
+    state.changeProgress(next -> {
+      next.reviewRequested = false;
+      next.reviewPass++;
+      next.reviewEnded = 0;
+    });
+    reviews.start();
+    return true;
+  }
+
+  private boolean endReview(long pass, List<ArchiveState.RangeProgress> ranges) {
+    if (ranges.stream().anyMatch(range -> range.reviewPass != pass || range.reviewed != null)) {
+      return false;
     }
+    state.changeProgress(
+        next -> next.reviewEnded = next.reviewPass == pass ? clock.millis() : next.reviewEnded);
+    reviews.end();
+    return true;
   }
 }

@@ -9,8 +9,9 @@ import java.time.Clock;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/// Selects the one server of a store that maintains the archive, and measures the time for
-/// retention. A starting server takes the lease at once, so that a failover does not wait.
+/// Selects the one server of a store that schedules the maintenance of the archive, and measures
+/// the time for retention. A starting server takes the lease at once, so that a failover does not
+/// wait.
 ///
 /// Not thread-safe.
 final class MaintenanceLease {
@@ -28,6 +29,7 @@ final class MaintenanceLease {
   /// The time for which the store keeps the events of a removed pin.
   private final Duration historyKept;
 
+  private boolean held;
   private long retentionTime;
 
   /// The clock's time when the retention time was last advanced.
@@ -61,6 +63,7 @@ final class MaintenanceLease {
   /// Renews or acquires the lease. A new holder continues the stored retention time.
   Lease.Claim acquire() {
     Lease.Claim claim = lease.claim();
+    held = claim != Lease.Claim.DENIED;
     Stored stored = lease.last();
     if (claim != Lease.Claim.KEPT && stored != null) {
       retentionTime = stored.retentionTime();
@@ -92,6 +95,14 @@ final class MaintenanceLease {
       state.changeProgress(progress -> progress.retentionFloor = retentionTime);
     }
     advanced = now;
+  }
+
+  /// Returns the retention time for a review. Only the holder of the lease advances it.
+  long advancedTime() {
+    if (held) {
+      advance(true);
+    }
+    return retentionTime;
   }
 
   /// Returns the milliseconds for which servers of this store have been running with permission to

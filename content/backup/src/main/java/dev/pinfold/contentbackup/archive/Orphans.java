@@ -9,14 +9,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 
-/// Deletes objects without a manifest, which a crash during an upload leaves behind. They
-/// must stay unchanged for the retention period and at least a day, because their upload may still
-/// be running.
+/// Deletes objects without a manifest, which a crash during an upload leaves behind. They must stay
+/// unchanged for the retention period and at least a day, because their upload may still be
+/// running.
 ///
 /// Not thread-safe.
 final class Orphans {
 
-  private static final String ID = "orphans";
   private static final Duration WAIT_MIN = Duration.ofDays(1);
 
   /// @param since the retention time at which the pack was first seen with these objects
@@ -29,7 +28,10 @@ final class Orphans {
 
   private final ArchiveParts parts;
 
-  Orphans(ArchiveParts parts) {
+  private final String id;
+
+  Orphans(ArchiveParts parts, PackRange range) {
+    this.id = "orphans" + (range.keys().level() == 0 ? "" : " " + range.keys());
     this.parts = parts;
   }
 
@@ -39,7 +41,7 @@ final class Orphans {
   /// @param now the retention time at the start of the listing
   void collect(SortedMap<String, Integer> found, long now) {
     long wait = Math.max(WAIT_MIN.toMillis(), parts.options().keep().toMillis());
-    List<Orphan> before = TABLE.getOrDefault(parts.state().registry(), ID).packs();
+    List<Orphan> before = TABLE.getOrDefault(parts.state().registry(), id).packs();
     Map<String, Long> since = new HashMap<>();
     for (Orphan orphan : before) {
       if (found.getOrDefault(orphan.pack, -1) == orphan.objects) {
@@ -47,19 +49,18 @@ final class Orphans {
       }
     }
     List<Orphan> waiting = new ArrayList<>();
-    found.forEach(
-        (pack, objects) -> {
-          long start = since.getOrDefault(pack, now);
-          if (now - start < wait) {
-            waiting.add(new Orphan(pack, objects, start));
-          } else if (parts.store().manifest(pack) == null) {
-            parts.ownership().requireDeletion();
-            parts.store().delete(pack, objects);
-            parts.index().forget(pack);
-          }
-        });
+    found.forEach((pack, objects) -> {
+      long start = since.getOrDefault(pack, now);
+      if (now - start < wait) {
+        waiting.add(new Orphan(pack, objects, start));
+      } else if (parts.store().manifest(pack) == null) {
+        parts.ownership().requireDeletion();
+        parts.store().delete(pack, objects);
+        parts.index().forget(pack);
+      }
+    });
     if (!before.isEmpty() || !waiting.isEmpty()) {
-      TABLE.edit(parts.state().registry(), ID, _ -> new Stored(waiting));
+      TABLE.edit(parts.state().registry(), id, _ -> new Stored(waiting));
     }
   }
 }

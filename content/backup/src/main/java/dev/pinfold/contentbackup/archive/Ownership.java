@@ -7,6 +7,7 @@ import dev.pinfold.base.Interval;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.base.Sha256;
+import dev.pinfold.pins.background.Ranges;
 import dev.pinfold.pins.service.RestoreMark;
 import dev.pinfold.pins.service.Services;
 import java.nio.ByteBuffer;
@@ -14,8 +15,8 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /// Decides what this server may do to the archive. Any server may read. The servers of the owning
-/// store may add packs. Only the holder of the archive's lease may delete, and not while unpins are
-/// held.
+/// store may add packs. They may delete only while one of them holds the archive's lease, and not
+/// while unpins are held.
 ///
 /// Thread-safe.
 final class Ownership {
@@ -33,6 +34,13 @@ final class Ownership {
   private static final String MISSING =
       "the destination has none of the packs of the content backup, so nothing is backed up or restored. Mount it, or correct backup.content.to. If the backup is lost, or the destination is new, run: pinfold backup content start-new --yes";
 
+  /// @param leased whether the server has just confirmed its lease
+  private record Report(boolean leased) {}
+
+  private static final Ranges.Topic<Report> REPORTS =
+      new Ranges.Topic<>("content-archive", Report.class);
+
+  private final Ranges ranges;
   private final Archive archive;
   private final String location;
   private final Presence presence;
@@ -47,10 +55,14 @@ final class Ownership {
 
   /// The role for which the last check ran.
   private boolean checkedAsCopy;
-  private boolean checkedAsMaintainer;
+
+  private volatile boolean checkedAsMaintainer;
 
   private volatile @Nullable String obstacle = UNCHECKED;
   private volatile boolean leased;
+
+  /// Runs from each confirmation of the lease, and is due long before the lease can end.
+  private final Interval confirmation;
 
   Ownership(
       Archive archive,
@@ -67,6 +79,9 @@ final class Ownership {
     this.mark = services.work().restoreMark();
     this.options = options;
     this.checks = new Interval(services.clock(), CHECK_INTERVAL);
+    this.confirmation = new Interval(services.clock(), CHECK_INTERVAL.multipliedBy(2));
+    this.ranges = services.ranges();
+    ranges.publish(REPORTS, () -> new Report(!confirmation.isDue()));
     long timeline = ByteBuffer.wrap(Sha256.of(options.identity() + restoreId())).getLong();
     this.owner =
         new ArchiveOwner(
@@ -112,21 +127,26 @@ final class Ownership {
 
   /// Returns whether the index has caught up with this target, since the store's last restore.
   boolean isIndexReady(ArchiveState.Progress progress) {
-    return progress.ready
-        && progress.location.equals(location)
-        && progress.restore.equals(restoreId());
+    return progress.ready && isIndexOf(progress);
+  }
+
+  /// Returns whether the index is being built for this target, since the store's last restore.
+  boolean isIndexOf(ArchiveState.Progress progress) {
+    return progress.location.equals(location) && progress.restore.equals(restoreId());
   }
 
   /// Returns whether the last check allowed deletions.
   boolean mayDelete() {
-    return leased && obstacle() == null && !mark.holdsUnpins();
+    return (checkedAsMaintainer ? leased : ranges.others(REPORTS).stream().anyMatch(Report::leased))
+        && obstacle() == null
+        && !mark.holdsUnpins();
   }
 
   /// Checks the target again, immediately before a deletion.
   ///
   /// @throws ProblemException `backup_in_use`
   void requireDeletion() {
-    check(true);
+    check(checkedAsMaintainer);
     if (!mayDelete()) {
       throw new ProblemException(
           Problem.of(
@@ -173,6 +193,12 @@ final class Ownership {
       }
     } catch (ProblemException e) {
       obstacle = obstacleFrom(e, readable);
+    } finally {
+      if (leased) {
+        confirmation.restart();
+      } else {
+        confirmation.expire();
+      }
     }
     checks.restart();
   }
@@ -252,6 +278,7 @@ final class Ownership {
   }
 
   synchronized void release() {
+    confirmation.expire();
     if (leased) {
       leased = false;
       owner.release();

@@ -173,23 +173,32 @@ final class PackReview {
       return;
     }
     parts.store().delete(manifest.pack(), manifest.objects());
+    if (index.isIndexed(manifest.pack())) {
+      // This server has stalled, and the range's next holder has added the pack again.
+      index.withdraw(manifest);
+      index.requestExports(manifest.cids());
+    }
     index.forget(manifest.pack());
   }
 
   private boolean isNeededAgain() {
     Map<Cid, PinMode> wanted = wantedModes();
     return manifest.entries().stream()
-            .anyMatch(
-                entry ->
-                    dropped.contains(entry.cid())
-                        && !replacements.containsKey(entry.cid())
-                        && isWanted(entry, wanted))
-        || directPins(wanted).stream().anyMatch(cid -> index.get(cid).best() == null)
+            .anyMatch(entry ->
+                dropped.contains(entry.cid())
+                    && !replacements.containsKey(entry.cid())
+                    && isWanted(entry, wanted))
+        || directPins(wanted).stream().anyMatch(this::hasNoOtherCopy)
         || expired.entrySet().stream()
             .anyMatch(each -> !period(each.getKey(), each.getValue()).equals(each.getValue()))
         || manifest.cids().stream()
             .filter(cid -> !dropped.contains(cid) || replacements.containsKey(cid))
-            .anyMatch(cid -> index.get(cid).best() == null);
+            .anyMatch(this::hasNoOtherCopy)
+        || index.isIndexed(manifest.pack());
+  }
+
+  private boolean hasNoOtherCopy(Cid cid) {
+    return index.get(cid).without(manifest.pack()).best() == null;
   }
 
   /// Returns the expired pins of which only the root block is still wanted.

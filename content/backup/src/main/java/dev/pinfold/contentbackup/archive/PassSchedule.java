@@ -5,7 +5,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.InstantSource;
 
-/// Spaces out the full scans of the archive. The first pass is due at once.
+/// Spaces out the full scans of the archive.
 ///
 /// Not thread-safe.
 final class PassSchedule {
@@ -15,12 +15,15 @@ final class PassSchedule {
   private long started;
   private long ended;
   private long duration;
-  private boolean first = true;
+  private boolean first;
 
-  PassSchedule(Clock clock, Duration interval) {
+  /// @param lastEnded the time at which the last pass ended, or 0 if the first is due at once
+  PassSchedule(Clock clock, Duration interval, long lastEnded) {
     this.timer = SteadyClock.timer(clock);
     this.interval = interval.toMillis();
     this.started = timer.millis();
+    this.first = lastEnded == 0;
+    this.ended = started - Math.abs(clock.millis() - lastEnded);
   }
 
   /// Even a requested pass waits for as long as the previous one took, up to the interval.

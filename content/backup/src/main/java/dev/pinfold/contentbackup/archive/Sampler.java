@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
-/// Reads the archive back at a limited rate, pack after pack. Pack ids are random, so any stretch
-/// of a round is a random sample.
+/// Reads a range of the archive back at its share of a limited rate, pack after pack. Pack ids are
+/// random, so any stretch of a round is a random sample.
 ///
 /// Not thread-safe.
 final class Sampler {
@@ -18,6 +18,7 @@ final class Sampler {
   private static final Duration SAVE_INTERVAL = Duration.ofMinutes(1);
 
   private final ArchiveParts parts;
+  private final PackRange range;
   private final LongAdder verifiedBytes;
   private final Interval saves;
   private String position;
@@ -27,12 +28,14 @@ final class Sampler {
 
   /// The bytes that may be read now. It is negative after a large object.
   private double allowance;
+
   private long refilled;
 
-  Sampler(ArchiveParts parts, LongAdder verifiedBytes) {
+  Sampler(ArchiveParts parts, PackRange range, String position, LongAdder verifiedBytes) {
+    this.range = range;
     this.parts = parts;
     this.verifiedBytes = verifiedBytes;
-    this.position = parts.state().progress().sampled;
+    this.position = position;
     this.refilled = parts.services().clock().millis();
     this.saves = Interval.started(parts.services().clock(), SAVE_INTERVAL);
   }
@@ -40,8 +43,9 @@ final class Sampler {
   /// Reads at most one object, and returns whether the rate allows another.
   boolean step() {
     long now = parts.services().clock().millis();
-    double rate = (double) parts.options().verifyRate();
-    allowance = Math.min(rate, allowance + rate * Math.max(0, now - refilled) / 1_000);
+    double rate = parts.options().verifyRate() * range.keys().share();
+    long seconds = Math.max(1, parts.services().store().idlePollInterval().toSeconds());
+    allowance = Math.min(rate * seconds, allowance + rate * Math.max(0, now - refilled) / 1_000);
     refilled = now;
     if (allowance <= 0) {
       return false;
@@ -55,13 +59,13 @@ final class Sampler {
   }
 
   private @Nullable Manifest nextPack() {
-    List<ContentIndex.Pack> next = parts.index().packs(position, 1);
+    List<ContentIndex.Pack> next = range.packs(parts.index(), position, 1);
     position = next.isEmpty() ? "" : next.getFirst().id();
     if (next.isEmpty() || !next.getFirst().indexed()) {
       return null;
     }
     if (saves.isDue()) {
-      parts.state().changeProgress(progress -> progress.sampled = position);
+      parts.state().changeProgress(range.keys(), progress -> progress.sampled = position);
       saves.restart();
     }
     nextObject = 0;

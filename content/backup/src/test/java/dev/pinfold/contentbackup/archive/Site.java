@@ -52,7 +52,7 @@ final class Site implements AutoCloseable, ContentFilter {
   final Services services;
   ContentArchive archive;
 
-  private final ArchiveOptions options;
+  final ArchiveOptions options;
   private final byte @Nullable [] key;
   final Owner owner;
 

@@ -1,6 +1,7 @@
 package dev.pinfold.gateway.holders;
 
 import dev.pinfold.base.ErrorCodes;
+import dev.pinfold.base.Interval;
 import dev.pinfold.base.PeriodicTask;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
@@ -68,12 +69,15 @@ public final class Holders implements AutoCloseable {
   private final BlockSearch search = new BlockSearch();
   private final DamageReports damage;
   private final PeriodicTask task = new PeriodicTask("gateway-holders", this::step, REFRESH);
+  private final Interval reads;
+  private volatile Map<String, PeerGateways.Entry> entries = Map.of();
   private volatile Map<String, Host> hosts = Map.of();
 
   private Holders(Services services, AddressRule rule, Consumer<ReadFailure> leader) {
     this.peers = services.peers();
     this.gateways = new PeerGateways(services.registry());
     this.rule = rule;
+    this.reads = new Interval(services.clock(), services.store().idlePollInterval());
     this.damage = new DamageReports(leader, services.clock());
   }
 
@@ -94,9 +98,8 @@ public final class Holders implements AutoCloseable {
     List<Choice> choices = new ArrayList<>();
     for (Pin pin : pins) {
       pin.placements()
-          .forEach(
-              (peer, placement) ->
-                  add(choices, current.get(peer), placement.status() == PlacementStatus.PINNED));
+          .forEach((peer, placement) ->
+              add(choices, current.get(peer), placement.status() == PlacementStatus.PINNED));
     }
     return order(choices, CHOICES_MAX);
   }
@@ -194,17 +197,28 @@ public final class Holders implements AutoCloseable {
   }
 
   private Duration step() {
-    refresh();
+    if (reads.isDue()) {
+      refresh();
+    } else {
+      apply();
+    }
     // A larger fleet is read less often, which limits the records read per second.
     return REFRESH.plusMillis(hosts.size());
   }
 
   /// Applies the stored addresses and settings now, and starts the probes that are due.
   public synchronized void refresh() {
+    if (!task.isStopped()) {
+      entries = gateways.all();
+      reads.restart();
+      apply();
+    }
+  }
+
+  private synchronized void apply() {
     if (task.isStopped()) {
       return;
     }
-    Map<String, PeerGateways.Entry> entries = gateways.all();
     Map<String, Host> next = new LinkedHashMap<>();
     for (Peer peer : peers.all()) {
       next.put(peer.id(), host(peer, entries.getOrDefault(peer.id(), PeerGateways.Entry.NONE)));

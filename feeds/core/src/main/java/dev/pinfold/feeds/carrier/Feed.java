@@ -50,7 +50,9 @@ public final class Feed implements AutoCloseable {
   private volatile FeedCommands orders = FeedCommands.NONE;
   private volatile Supplier<@Nullable String> suspension = () -> null;
   private volatile BooleanSupplier isShared = () -> false;
+  private volatile @Nullable BooleanSupplier assignment;
   private volatile boolean started;
+  private boolean assigned;
   private long ordersNanos = System.nanoTime();
 
   /// A feed that does nothing yet. Closing it closes the sink.
@@ -101,6 +103,12 @@ public final class Feed implements AutoCloseable {
     lease.preempt();
   }
 
+  /// Makes this server run a shared feed exactly while the supplier says so, instead of competing
+  /// for it. Call it before [#start].
+  public void assignWhile(BooleanSupplier isAssigned) {
+    assignment = isAssigned;
+  }
+
   /// Pauses the feed while the supplier returns a reason. Call it before [#start].
   public void suspendWhile(Supplier<@Nullable String> reason) {
     suspension = reason;
@@ -133,7 +141,7 @@ public final class Feed implements AutoCloseable {
   private long step() throws IOException {
     readOrders();
     String suspended = suspension.get();
-    FeedStatus told = isShared.getAsBoolean() ? lease.claim(status) : null;
+    FeedStatus told = isShared.getAsBoolean() ? claim() : null;
     if (told != null) {
       copies.abandon();
       status = told;
@@ -146,6 +154,20 @@ public final class Feed implements AutoCloseable {
       return wait;
     }
     return LOOK_AGAIN.toNanos();
+  }
+
+  /// Returns null if this server runs the feed, and otherwise the status of the server that does.
+  private @Nullable FeedStatus claim() {
+    BooleanSupplier isAssigned = assignment;
+    if (isAssigned == null) {
+      return lease.claim(status);
+    }
+    boolean before = assigned;
+    assigned = isAssigned.getAsBoolean();
+    if (assigned && !before) {
+      lease.preempt();
+    }
+    return assigned ? lease.claim(status) : lease.observe(status);
   }
 
   private Duration failed(Exception e) {
@@ -273,10 +295,8 @@ public final class Feed implements AutoCloseable {
   /// Returns up to 1,000 dead-lettered rows, which are read lazily.
   public Stream<Refused> refused() {
     return DeadLetters.stored(notes).entries().stream()
-        .map(
-            entry ->
-                new Refused(
-                    entry.key(), entry.reason(), source.read(List.of(entry.key())).getFirst()));
+        .map(entry ->
+            new Refused(entry.key(), entry.reason(), source.read(List.of(entry.key())).getFirst()));
   }
 
   private void end() {
@@ -298,12 +318,11 @@ public final class Feed implements AutoCloseable {
         Thread.ofPlatform()
             .name(delivery.name() + "-close")
             .daemon()
-            .start(
-                () -> {
-                  delivery.finish();
-                  leaseKeeper.finish();
-                  end();
-                });
+            .start(() -> {
+              delivery.finish();
+              leaseKeeper.finish();
+              end();
+            });
     try {
       boolean _ = ending.join(GRACE);
     } catch (InterruptedException _) {

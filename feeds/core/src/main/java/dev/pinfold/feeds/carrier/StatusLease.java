@@ -16,8 +16,8 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/// A [Lease] through which the server that runs a feed or dispatches webhooks publishes its status
-/// to the other servers. It accesses the record at most every two seconds.
+/// A [Lease] through which the server that runs a feed publishes its status to the other servers.
+/// It accesses the record at most every two seconds.
 ///
 /// Thread-safe.
 ///
@@ -66,9 +66,6 @@ public final class StatusLease<S> {
     }
   }
 
-  /// Starts the name of a holder that yields to any other server.
-  private static final String STANDBY = "standby-";
-
   /// The record of the lease.
   ///
   /// @param turn increases with each renewal
@@ -79,8 +76,7 @@ public final class StatusLease<S> {
   private final RecordTable<Stored<S>> table;
   private final Timing timing;
   private final Interval accesses;
-  private Lease<Stored<S>> lease;
-  private boolean standby;
+  private final Lease<Stored<S>> lease;
   private boolean held;
   private @Nullable S own;
 
@@ -110,17 +106,16 @@ public final class StatusLease<S> {
           @Override
           public @Nullable Stored<S> update(UnaryOperator<@Nullable Stored<S>> change) {
             return parse(
-                updater.update(
-                    json -> {
-                      Stored<S> next = change.apply(parse(json));
-                      return table.encode(
-                          next == null ? new Stored<>("", 0, Objects.requireNonNull(own)) : next);
-                    }));
+                updater.update(json -> {
+                  Stored<S> next = change.apply(parse(json));
+                  return table.encode(
+                      next == null ? new Stored<>("", 0, Objects.requireNonNull(own)) : next);
+                }));
           }
         };
     return new Lease<>(
         slot,
-        (standby ? STANDBY : "") + UUID.randomUUID(),
+        UUID.randomUUID().toString(),
         (holder, old) ->
             new Stored<>(holder, old == null ? 0 : old.turn() + 1, Objects.requireNonNull(own)),
         timing.clock(),
@@ -132,15 +127,6 @@ public final class StatusLease<S> {
     lease.preempt();
   }
 
-  /// Sets whether this server yields the lease to any server that is not a standby.
-  public synchronized void standBy(boolean yields) {
-    if (yields != standby) {
-      release();
-      standby = yields;
-      lease = create();
-    }
-  }
-
   /// Acquires or renews the lease.
   ///
   /// @return null if this server holds it, otherwise the status published by the holder
@@ -148,15 +134,24 @@ public final class StatusLease<S> {
     own = status;
     Stored<S> last = lease.last();
     if (last == null || last.holder().isEmpty() || accesses.isDue()) {
-      held =
-          lease.claim(other -> !standby && other.holder().startsWith(STANDBY))
-              != Lease.Claim.DENIED;
+      held = lease.claim() != Lease.Claim.DENIED;
       if (held && !Objects.requireNonNull(lease.last()).status().equals(status)) {
         lease.publish();
       }
       accesses.restart();
     }
     return held ? null : Objects.requireNonNull(lease.last()).status();
+  }
+
+  /// Releases the lease, and returns the status that its holder has published, or else `status`.
+  synchronized S observe(S status) {
+    release();
+    if (accesses.isDue()) {
+      lease.observe();
+      accesses.restart();
+    }
+    Stored<S> last = lease.last();
+    return last == null ? status : last.status();
   }
 
   /// Renews the lease if this server holds it.

@@ -10,6 +10,7 @@ import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinRequest;
 import dev.pinfold.model.PlacementNotes;
 import dev.pinfold.model.RequestRef;
+import dev.pinfold.pins.KeyRange;
 import dev.pinfold.pins.MovablePinStore;
 import dev.pinfold.pins.PinBatches;
 import dev.pinfold.pins.PinImage;
@@ -34,22 +35,32 @@ public final class PinSource implements Source {
   private final Supplier<MovablePinStore> store;
   private final IntFunction<String> owners;
   private final boolean withEvents;
+  private final KeyRange range;
 
   /// @param owners names by numbers
   public PinSource(Supplier<MovablePinStore> store, IntFunction<String> owners) {
-    this(store, owners, false);
+    this(store, owners, false, KeyRange.ALL);
   }
 
   private PinSource(
-      Supplier<MovablePinStore> store, IntFunction<String> owners, boolean withEvents) {
+      Supplier<MovablePinStore> store,
+      IntFunction<String> owners,
+      boolean withEvents,
+      KeyRange range) {
     this.store = store;
     this.owners = owners;
     this.withEvents = withEvents;
+    this.range = range;
   }
 
   /// The same with the events of each pin, which cost a read.
   public PinSource withEvents() {
-    return new PinSource(store, owners, true);
+    return new PinSource(store, owners, true, range);
+  }
+
+  /// Returns the source of only the pins of a range.
+  public PinSource within(KeyRange part) {
+    return new PinSource(store, owners, withEvents, part);
   }
 
   /// The store that serves now.
@@ -75,7 +86,7 @@ public final class PinSource implements Source {
 
   @Override
   public Changes changes(long after, int max) {
-    PinStore.Feed feed = store().changes(after, max);
+    PinStore.Feed feed = store().changes(range, after, max);
     Map<String, Instant> keys = new LinkedHashMap<>();
     feed.changes().forEach(change -> keys.put(change.cid().toString(), change.at()));
     return new Changes(keys, feed.last());
@@ -92,7 +103,7 @@ public final class PinSource implements Source {
       some = some.subList(0, read.size());
     }
     for (Pin pin : read) {
-      if (pin != null) {
+      if (pin != null && range.contains(store().keyOf(pin.cid()))) {
         pins.put(pin.cid().toString(), pin);
       }
     }
@@ -130,7 +141,8 @@ public final class PinSource implements Source {
     Cid behind = after == null ? null : Cid.parse(after);
     long bytes = 0;
     while (true) {
-      List<Pin> pins = PinBatches.page(store(), behind, Math.min(READ_MAX, max - rows.size()));
+      List<Pin> pins =
+          PinBatches.page(store(), range, behind, Math.min(READ_MAX, max - rows.size()));
       if (pins.isEmpty()) {
         return new Page<>(rows, null);
       }

@@ -6,6 +6,7 @@ import dev.pinfold.model.Pin;
 import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.model.RequestId;
 import dev.pinfold.model.RequestRef;
+import dev.pinfold.pins.KeyRange;
 import dev.pinfold.pins.PinBatches;
 import dev.pinfold.pins.health.HealthMonitor;
 import dev.pinfold.pins.service.Services;
@@ -28,8 +29,9 @@ import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Queues the events `pin.unavailable` and `pin.available`. An outage does not appear in the change
-/// log, so this class compares the unavailable pins with the [AnnouncedLosses] in passes.
+/// Queues the events `pin.unavailable` and `pin.available` for the pins of one range. An outage
+/// does not appear in the change log, so this class compares the unavailable pins with the
+/// [AnnouncedLosses] in passes.
 ///
 /// A loss is stored before its first event is queued, and removed after its second. A crash
 /// therefore repeats events with the same ids, and loses none.
@@ -44,6 +46,7 @@ final class AvailabilityCollector {
   private static final int PAGE = 256;
 
   private final Services services;
+  private final KeyRange range;
   private final HealthMonitor health;
   private final EventCollector.Recipients recipients;
   private final AnnouncedLosses announced;
@@ -65,30 +68,31 @@ final class AvailabilityCollector {
   /// Whether another pass is needed even if no pin's availability changes.
   private boolean deferred = true;
 
-  AvailabilityCollector(Services services, EventCollector.Recipients recipients) {
+  AvailabilityCollector(Services services, KeyRange range, EventCollector.Recipients recipients) {
+    this.range = range;
     this.services = services;
     this.health = services.health();
     this.recipients = recipients;
-    this.announced = new AnnouncedLosses(services.registry());
+    this.announced = new AnnouncedLosses(services.registry(), services.store(), range);
     announced.all().stream().filter(loss -> !loss.queued()).forEach(this::announce);
   }
 
   /// Does a limited amount of work, and returns whether more is waiting.
   boolean step() {
-    HealthMonitor.Counts counts = health.counts();
+
     Instant now = services.clock().instant();
-    if (counts.pins().isEmpty() || counts.failure() != null) {
+    if (!health.isCounting(range)) {
       return false;
     }
     if (!passing) {
-      boolean needed = deferred || counts.availabilityVersion() != version;
+      boolean needed = deferred || health.availabilityVersion() != version;
       if (needed && Duration.between(passEnded, now).abs().compareTo(PAUSE) >= 0) {
-        startPass(counts.availabilityVersion(), now);
+        startPass(health.availabilityVersion(), now);
       }
     } else if (!unchecked.isEmpty()) {
       announceReturns(unchecked.remove());
     } else {
-      HealthMonitor.Page page = health.unavailable(this::isDue, listedTo, PAGE);
+      HealthMonitor.Page page = health.unavailable(range, this::isDue, listedTo, PAGE);
       announceLosses(page.cids());
       listedTo = page.next();
       passing = listedTo != null;
@@ -142,10 +146,9 @@ final class AvailabilityCollector {
     if (fitting.size() < cids.size() && overflowed.add(owner)) {
       String reason = "too many pins are unavailable to report each of them";
       subscribers(owner)
-          .forEach(
-              hook ->
-                  recipients.enqueue(
-                      hook, List.of(Message.missed(hook, "losses " + now, now, reason))));
+          .forEach(hook ->
+              recipients.enqueue(
+                  hook, List.of(Message.missed(hook, "losses " + now, now, reason))));
     }
   }
 
@@ -156,7 +159,10 @@ final class AvailabilityCollector {
 
   private void announceReturns(Loss loss) {
     List<Cid> changed =
-        loss.cids().stream().map(Cid::parse).filter(cid -> !health.isUnavailable(cid)).toList();
+        loss.cids().stream()
+            .map(Cid::parse)
+            .filter(cid -> !health.isUnavailable(range, cid))
+            .toList();
     Set<Cid> ended = new HashSet<>(changed);
     List<Cid> returned = new ArrayList<>();
     forEachPin(
@@ -182,10 +188,8 @@ final class AvailabilityCollector {
   private boolean hasReturned(Pin pin, Loss loss) {
     Set<String> counted = services.peers().confirmations().counted();
     return pin.placements().entrySet().stream()
-        .filter(
-            each ->
-                each.getValue().status() == PlacementStatus.PINNED
-                    && counted.contains(each.getKey()))
+        .filter(each ->
+            each.getValue().status() == PlacementStatus.PINNED && counted.contains(each.getKey()))
         .flatMap(each -> Stream.ofNullable(services.peers().find(each.getKey())))
         .anyMatch(peer -> peer.seen().toEpochMilli() >= loss.at());
   }

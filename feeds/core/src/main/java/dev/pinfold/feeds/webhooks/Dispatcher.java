@@ -1,39 +1,41 @@
 package dev.pinfold.feeds.webhooks;
 
-import com.fasterxml.jackson.core.type.TypeReference;
 import dev.pinfold.base.Interval;
 import dev.pinfold.base.PeriodicTask;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.base.Seldom;
 import dev.pinfold.base.TaskStatus;
-import dev.pinfold.feeds.carrier.StatusLease;
 import dev.pinfold.feeds.webhooks.MessageQueue.Health;
 import dev.pinfold.feeds.webhooks.Subscriptions.Owned;
+import dev.pinfold.pins.KeyRange;
 import dev.pinfold.pins.MovablePinStore;
 import dev.pinfold.pins.Registry;
+import dev.pinfold.pins.background.Duty;
+import dev.pinfold.pins.background.PerRange;
+import dev.pinfold.pins.background.Ranges;
 import dev.pinfold.pins.move.Serving;
-import dev.pinfold.pins.records.RecordKind;
-import dev.pinfold.pins.records.RecordTable;
 import dev.pinfold.pins.service.Services;
 import java.lang.System.Logger;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Runs the [EventCollector], the [AvailabilityCollector] and one [Sender] per webhook. Without
-/// webhooks it only polls one registry record, as it does on a restored copy.
+/// Runs an [EventCollector] and the [Sender]s for the owners in this server's ranges, and an
+/// [AvailabilityCollector] for each range whose health it counts. Without webhooks it only polls
+/// one registry record, as it does on a restored copy.
 public final class Dispatcher implements AutoCloseable {
 
-  private static final RecordTable<StatusLease.Stored<DispatcherStatus>> LEASES =
-      RecordTable.of(RecordKind.WEBHOOK_LEASE, new TypeReference<>() {});
+  private static final Ranges.Topic<DispatcherStatus> TOPIC =
+      new Ranges.Topic<>("webhooks", DispatcherStatus.class);
 
   private static final Logger LOG = System.getLogger(Dispatcher.class.getName());
 
@@ -47,8 +49,8 @@ public final class Dispatcher implements AutoCloseable {
   private static final Duration RELOAD = Duration.ofMinutes(10);
   private static final Duration FAILING_AFTER = Duration.ofHours(1);
   private static final Duration STALLED_AFTER = Duration.ofMinutes(1);
-  private static final Duration LEASE = Duration.ofSeconds(20);
-  private static final String LEASE_ID = "lease";
+  private static final int LOCKED_MAX = 1_000;
+
   private static final int DELETE_SEGMENTS = 16;
 
   private final Services services;
@@ -56,8 +58,7 @@ public final class Dispatcher implements AutoCloseable {
   private final Subscriptions subscriptions;
   private final Supplier<MovablePinStore> stores;
   private final Supplier<Serving.@Nullable Switch> switches;
-  private final BooleanSupplier isShared;
-  private final StatusLease<DispatcherStatus> lease;
+  private final Ranges ranges;
   private final Clock clock;
   private final Interval busy;
   private final PeriodicTask task;
@@ -72,10 +73,22 @@ public final class Dispatcher implements AutoCloseable {
   /// The owners of removed webhooks, by webhook id.
   private final Map<String, Integer> removed = new HashMap<>();
 
-  /// Null while this server does not dispatch.
-  private @Nullable EventCollector collector;
+  /// Some owners in any range with a secret that this server cannot decrypt.
+  private final Map<Integer, Owned> locked = new HashMap<>();
 
-  private @Nullable AvailabilityCollector availability;
+  /// The webhooks that the current step has read of owners in other ranges.
+  private final Map<Integer, Owned> foreign = new HashMap<>();
+
+  private final Map<KeyRange, EventCollector> collectors = new HashMap<>();
+  private final PerRange<AvailabilityCollector> availability;
+  private List<KeyRange> held = List.of();
+
+  /// The held ranges that have had a webhook since the last reload.
+  private final Set<KeyRange> usedRanges = new HashSet<>();
+
+  /// Whether any owner has webhooks.
+  private boolean used;
+
   private long signals;
   private long reloadAt;
   private long secretsDueNanos = System.nanoTime();
@@ -83,12 +96,11 @@ public final class Dispatcher implements AutoCloseable {
 
   /// @param stores supplies the active store
   /// @param switches supplies the last switch of a store migration, or null
-  /// @param isShared whether other servers may be active on the same store
+
   public Dispatcher(
       Services services,
       Supplier<MovablePinStore> stores,
       Supplier<Serving.@Nullable Switch> switches,
-      BooleanSupplier isShared,
       Transport transport,
       SecretCipher cipher,
       DeliveryPolicy policy) {
@@ -109,27 +121,27 @@ public final class Dispatcher implements AutoCloseable {
             clock);
     this.stores = stores;
     this.switches = switches;
-    this.isShared = isShared;
-    this.lease =
-        new StatusLease<>(
-            () -> RecordKind.WEBHOOK_LEASE.get(registry, LEASE_ID),
-            change ->
-                Objects.requireNonNull(
-                    RecordKind.WEBHOOK_LEASE.update(registry, LEASE_ID, change::apply)),
-            LEASES,
-            StatusLease.Timing.of(LEASE));
+    this.ranges = services.ranges();
+    this.availability =
+        new PerRange<>(
+            ranges,
+            Duty.HEALTH,
+            range -> new AvailabilityCollector(services, range, new Running()));
+    ranges.publish(TOPIC, () -> status);
+
     this.busy = Interval.started(clock, BUSY);
     this.workedAt = clock.millis();
     this.task = new PeriodicTask("webhooks", this::step, this::failed);
   }
 
   public void start() {
+    ranges.offer(Duty.WEBHOOKS, true);
     task.start();
   }
 
-  /// Returns the most recent status, without blocking.
+  /// Returns the most recent status of all servers, without blocking.
   public DispatcherStatus status() {
-    return status;
+    return ranges.others(TOPIC).stream().reduce(status, DispatcherStatus::plus);
   }
 
   /// Returns why this server cannot decrypt or encrypt stored secrets, or null. Does not block.
@@ -142,58 +154,107 @@ public final class Dispatcher implements AutoCloseable {
   }
 
   private Duration step() {
-    if (collector == null) {
+    boolean suspended =
+        services.work().restoreMark().isCopy()
+            || (services.store().isShared() && !services.store().isUpgraded());
+    hold(suspended ? List.of() : ranges.held(Duty.WEBHOOKS));
+    if (collectors.isEmpty()) {
       refresh();
     }
     if (System.nanoTime() - secretsDueNanos >= 0) {
       checkSecrets();
     }
-    DispatcherStatus elsewhere =
-        owned.isEmpty() || services.work().restoreMark().isCopy()
-            ? DispatcherStatus.IDLE
-            : isShared.getAsBoolean() ? lease.claim(status) : null;
-    if (elsewhere != null) {
-      stopDispatching();
-      status = elsewhere;
-      workedAt = clock.millis();
-      return idlePoll();
+    boolean more = false;
+    boolean advanced = false;
+    for (KeyRange range : held) {
+      EventCollector collector = collector(range);
+      if (collector != null) {
+        more |= collector.step();
+        advanced |= collector.hasAdvanced();
+      }
     }
-    EventCollector running = collector;
-    if (running == null) {
-      running = new EventCollector(stores, switches, shared.registry(), new Running(), clock);
-      collector = running;
-      owned.values().forEach(this::startSenders);
+    collectors.values().removeIf(EventCollector::isSuperseded);
+    foreign.clear();
+    if (used && !suspended) {
+      more |= availability.step(AvailabilityCollector::step);
+    } else {
+      availability.clear();
     }
-    boolean more = running.step();
-    if (availability == null) {
-      availability = new AvailabilityCollector(services, new Running());
-    }
-    more |= availability.step();
     deleteRemovedQueue();
     workedAt = clock.millis();
     status = summarize(null);
-    if (more || running.hasAdvanced()) {
+    if (more || advanced) {
       busy.restart();
     }
-    return more ? Duration.ZERO : isShared.getAsBoolean() && busy.isDue() ? idlePoll() : POLL;
+    Duration idle = stores.get().idlePollInterval();
+    if (more) {
+      return Duration.ZERO;
+    }
+    if (collectors.isEmpty() || (busy.isDue() && idle.isPositive())) {
+      return idle.isPositive() ? idle : IDLE;
+    }
+    // Each server has only its share of the changes to read.
+    return Collections.min(List.of(POLL.multipliedBy(ranges.count()), IDLE));
   }
 
-  private Duration idlePoll() {
-    return isShared.getAsBoolean() ? stores.get().idlePollInterval() : IDLE;
+  /// Stops working for the owners that have moved to another server, and loads the new ones.
+  private void hold(List<KeyRange> next) {
+    if (next.equals(held)) {
+      return;
+    }
+    for (KeyRange range : List.copyOf(collectors.keySet())) {
+      if (!next.contains(range)) {
+        Objects.requireNonNull(collectors.remove(range)).flush();
+      }
+    }
+    held = next;
+    List<Integer> moved = owned.keySet().stream().filter(owner -> !holds(owner)).toList();
+    senders.values().stream()
+        .filter(sender -> !holds(sender.webhook().owner()))
+        .forEach(Sender::cancel);
+    moved.forEach(owner -> apply(owner, Owned.NONE));
+    removed.values().removeIf(owner -> !holds(owner));
+    reloadAt = 0;
+    refresh();
+  }
+
+  private boolean holds(int owner) {
+    long key = KeyRange.keyOfOwner(owner);
+    return held.stream().anyMatch(range -> range.contains(key));
+  }
+
+  /// Returns null while the range has no webhooks.
+  private @Nullable EventCollector collector(KeyRange range) {
+    if (!usedRanges.contains(range)) {
+      collectors.remove(range);
+      return null;
+    }
+    return collectors.computeIfAbsent(
+        range,
+        _ -> new EventCollector(stores, switches, shared.registry(), range, new Running(), clock));
   }
 
   private void checkSecrets() {
     SecretConversion.Result result =
         new SecretConversion(subscriptions, shared.cipher())
-            .run(owned.values().stream().flatMap(each -> each.webhooks().stream()).toList());
+            .run(
+                Stream.of(owned, locked)
+                    .flatMap(some -> some.values().stream())
+                    .distinct()
+                    .flatMap(each -> each.webhooks().stream())
+                    .toList());
+    locked.values().removeIf(this::canSign);
     keyAlert = result.alert();
-    // A server without health counts cannot send availability events.
-    lease.standBy(result.lacksKey() || !services.health().isEnabled());
+    ranges.standBy(Duty.WEBHOOKS, result.lacksKey());
     secretsDueNanos = System.nanoTime() + (result.more() ? 0 : KEY_POLL.toNanos());
   }
 
+  private boolean canSign(Owned stored) {
+    return stored.webhooks().stream().allMatch(each -> each.keys().canSign(shared.cipher()));
+  }
+
   private Duration failed(Exception e) {
-    availability = null;
+    availability.clear();
     if (!task.isStopped()) {
       shared
           .seldom()
@@ -218,24 +279,62 @@ public final class Dispatcher implements AutoCloseable {
     List<Integer> recent = now.owners();
     boolean overrun = count < 0 || count > recent.size();
     if (overrun || clock.millis() >= reloadAt) {
-      Map<Integer, Owned> all = subscriptions.all();
-      owned.keySet().forEach(owner -> all.putIfAbsent(owner, Owned.NONE));
-      all.forEach((owner, stored) -> {
-        if (overrun || !stored.equals(owned.get(owner))) {
-          apply(owner, stored);
-        }
-      });
+      reload(overrun);
+
       reloadAt = clock.millis() + RELOAD.toMillis();
     }
     if (!overrun) {
       for (int owner : Set.copyOf(recent.subList(recent.size() - (int) count, recent.size()))) {
-        apply(owner, subscriptions.of(owner));
+        Owned stored = subscriptions.of(owner);
+        note(owner, stored);
+        if (holds(owner)) {
+          apply(owner, stored);
+        }
       }
     }
     signals = now.count();
   }
 
+  /// @param missed whether signals were missed, so that every sender has to read its queue
+  private void reload(boolean missed) {
+    Map<Integer, Owned> all = new HashMap<>();
+    owned.keySet().forEach(owner -> all.put(owner, Owned.NONE));
+    Set<Integer> gone = new HashSet<>(locked.keySet());
+    subscriptions.forEach((owner, stored) -> {
+      gone.remove(owner);
+      note(owner, stored);
+      if (holds(owner)) {
+        all.put(owner, stored);
+      }
+    });
+    locked.keySet().removeAll(gone);
+    all.forEach((owner, stored) -> {
+      if (missed || !stored.equals(owned.get(owner))) {
+        apply(owner, stored);
+      }
+    });
+    usedRanges.clear();
+    owned.keySet().forEach(this::markUsed);
+    used &= !owned.isEmpty() || ranges.count() > 1;
+  }
+
+  private void note(int owner, Owned stored) {
+    used |= !stored.webhooks().isEmpty();
+    if (canSign(stored)) {
+      locked.remove(owner);
+    } else if (locked.size() < LOCKED_MAX || locked.containsKey(owner)) {
+      locked.put(owner, stored);
+    }
+  }
+
+  private void markUsed(int owner) {
+    if (!held.isEmpty()) {
+      usedRanges.add(KeyRange.of(KeyRange.keyOfOwner(owner), held.getFirst().level()));
+    }
+  }
+
   private void apply(int owner, Owned stored) {
+    markUsed(owner);
     Owned before = stored.equals(Owned.NONE) ? owned.remove(owner) : owned.put(owner, stored);
     for (Webhook old : before == null ? List.<Webhook>of() : before.webhooks()) {
       if (stored.webhooks().stream().noneMatch(each -> each.id().equals(old.id()))) {
@@ -246,9 +345,7 @@ public final class Dispatcher implements AutoCloseable {
       }
     }
     stored.removed().forEach(id -> removed.put(id, owner));
-    if (collector != null) {
-      startSenders(stored);
-    }
+    startSenders(stored);
   }
 
   private void startSenders(Owned stored) {
@@ -306,36 +403,42 @@ public final class Dispatcher implements AutoCloseable {
 
     @Override
     public List<Webhook> of(int owner) {
-      return owned.getOrDefault(owner, Owned.NONE).webhooks().stream()
-          .filter(Webhook::enabled)
-          .toList();
+      Owned stored =
+          holds(owner)
+              ? owned.getOrDefault(owner, Owned.NONE)
+              : foreign.computeIfAbsent(owner, subscriptions::of);
+      return stored.webhooks().stream().filter(Webhook::enabled).toList();
     }
 
     @Override
     public void enqueue(Webhook webhook, List<Message> messages) {
-      Objects.requireNonNull(senders.get(webhook.id())).enqueue(messages);
+      Sender sender = senders.get(webhook.id());
+      if (sender == null) {
+        new MessageQueue(shared.registry(), webhook.id()).append(messages);
+        subscriptions.signal(webhook.owner());
+      } else {
+        sender.enqueue(messages);
+      }
       if (messages.getFirst().type().equals(EventType.EVENTS_MISSED.word())) {
         gapAt = clock.millis();
       }
     }
   }
 
-  private void stopDispatching() {
-    collector = null;
-    availability = null;
-    senders.values().forEach(Sender::cancel);
-    senders.values().forEach(Sender::close);
-    senders.clear();
-    lease.release();
-  }
-
   @Override
   public void close() {
     task.close();
+    ranges.offer(Duty.WEBHOOKS, false);
+    senders.values().forEach(Sender::cancel);
+    senders.values().forEach(Sender::close);
     try {
-      stopDispatching();
+      collectors.values().forEach(EventCollector::flush);
     } catch (ProblemException e) {
-      LOG.log(Logger.Level.WARNING, "cannot release the webhook lease; it will expire", e);
+
+      LOG.log(
+          Logger.Level.WARNING,
+          "cannot save the position of the webhooks; some events may be sent again",
+          e);
     }
   }
 }

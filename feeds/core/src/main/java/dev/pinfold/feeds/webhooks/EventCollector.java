@@ -2,6 +2,7 @@ package dev.pinfold.feeds.webhooks;
 
 import com.github.benmanes.caffeine.cache.Caffeine;
 import dev.pinfold.base.ErrorCodes;
+import dev.pinfold.base.Interval;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.feeds.webhooks.Webhook.Position;
 import dev.pinfold.model.Charges;
@@ -9,6 +10,7 @@ import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.Placement;
 import dev.pinfold.model.RequestRef;
+import dev.pinfold.pins.KeyRange;
 import dev.pinfold.pins.MovablePinStore;
 import dev.pinfold.pins.PinBatches;
 import dev.pinfold.pins.PinStore;
@@ -17,9 +19,8 @@ import dev.pinfold.pins.RequestEvent;
 import dev.pinfold.pins.background.Listing;
 import dev.pinfold.pins.background.Walk;
 import dev.pinfold.pins.move.Serving;
-import dev.pinfold.pins.records.RecordKind;
-import dev.pinfold.pins.records.RecordTable;
 import java.time.Clock;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -29,15 +30,11 @@ import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Reads the store's [RequestEvent]s and appends them to the queues of webhooks, in commit order.
-/// The position is saved after the events, so a crash repeats events and loses none.
+/// Reads the [RequestEvent]s of a range of owners and appends them to the queues of webhooks, in
+/// commit order. The position is saved after the events, so a crash repeats events and loses none.
 ///
 /// Used by one thread.
 final class EventCollector {
-
-  private static final String CURSOR = "cursor";
-  private static final RecordTable<Position> POSITIONS =
-      RecordTable.of(RecordKind.WEBHOOK_STATE, Position.class);
 
   private static final String MOVED = "the store was restored or migrated";
 
@@ -48,6 +45,10 @@ final class EventCollector {
   /// Without new events, the position is saved only after it has advanced this far. Saving it is
   /// itself a change of the embedded store.
   private static final long UNSAVED_MAX = 1_000;
+
+  /// On a remote store, the position is saved at most once per idle poll after new events, and
+  /// otherwise once per this many.
+  private static final int IDLE_POLLS_PER_SAVE = 10;
 
   /// The running webhooks.
   interface Recipients {
@@ -66,7 +67,10 @@ final class EventCollector {
 
   private final Supplier<MovablePinStore> stores;
   private final Supplier<Serving.@Nullable Switch> switches;
-  private final Registry registry;
+  private final KeyRange range;
+  private final StoredCursor cursor;
+  private final Interval saves;
+  private final Interval idleSaves;
   private final Recipients recipients;
   private final Clock clock;
 
@@ -77,6 +81,8 @@ final class EventCollector {
   private Position saved;
   private boolean unsaved;
   private boolean advanced;
+  private boolean superseded;
+  private long reached;
   private String timeline = "";
   private @Nullable Walk<RequestEvent> walk;
 
@@ -84,14 +90,44 @@ final class EventCollector {
       Supplier<MovablePinStore> stores,
       Supplier<Serving.@Nullable Switch> switches,
       Registry registry,
+      KeyRange range,
       Recipients recipients,
       Clock clock) {
     this.stores = stores;
     this.switches = switches;
-    this.registry = registry;
+    this.range = range;
     this.recipients = recipients;
     this.clock = clock;
-    this.saved = POSITIONS.getOrDefault(registry, CURSOR);
+    this.cursor =
+        new StoredCursor(
+            registry, range, part -> recipients.all().anyMatch(each -> isIn(part, each)));
+    this.saved = cursor.position();
+    Duration poll = stores.get().idlePollInterval();
+    this.saves = new Interval(clock, poll);
+    this.idleSaves = new Interval(clock, poll.multipliedBy(IDLE_POLLS_PER_SAVE));
+  }
+
+  static boolean isIn(KeyRange range, Webhook webhook) {
+    return range.contains(KeyRange.keyOfOwner(webhook.owner()));
+  }
+
+  private Stream<Webhook> webhooks() {
+    return recipients.all().filter(each -> isIn(range, each));
+  }
+
+  /// Returns whether another server has continued the range, so that this collector is outdated.
+  boolean isSuperseded() {
+    return superseded;
+  }
+
+  /// Saves the position, so that the next holder of the range repeats no event.
+  void flush() {
+    if (walk != null
+        && !superseded
+        && timeline.equals(saved.history())
+        && reached > saved.number()) {
+      save(timeline, reached);
+    }
   }
 
   /// Processes one page of changes, and returns whether there may be more.
@@ -115,7 +151,7 @@ final class EventCollector {
   /// Collects the remaining events of the former store, and then moves to the active one.
   private boolean finishSwitch(Serving.Switch last) {
     recipients.refresh();
-    List<Webhook> older = recipients.all().filter(each -> !isAfter(last, each.since())).toList();
+    List<Webhook> older = webhooks().filter(each -> !isAfter(last, each.since())).toList();
     if (older.isEmpty() || !last.left().continues(saved.history())) {
       announceGap(older.stream(), MOVED);
     } else if (collect(last.left())) {
@@ -146,7 +182,11 @@ final class EventCollector {
       return true;
     }
     long number = Long.parseLong(position.substring(history.length() + 1));
-    if (unsaved || !saved.history().equals(history) || number - saved.number() >= UNSAVED_MAX) {
+    reached = number;
+    if (!saved.history().equals(history)
+        || (unsaved
+            ? saves.isDue()
+            : number - saved.number() >= UNSAVED_MAX && idleSaves.isDue())) {
       save(history, number);
     }
     return more;
@@ -158,14 +198,14 @@ final class EventCollector {
     }
     RequestEvent.Page page;
     try {
-      page = store.requestEvents(Long.parseLong(after), max);
+      page = store.requestEvents(range, Long.parseLong(after), max);
     } catch (ProblemException e) {
       if (!e.problem().code().equals(ErrorCodes.CHANGES_GONE)) {
         throw e;
       }
       page = new RequestEvent.Page(List.of(), store.lastChange(), false);
       recipients.refresh();
-      announceGap(recipients.all(), "the change log no longer contains the events");
+      announceGap(webhooks(), "the change log no longer contains the events");
       unsaved = true;
     }
     // After the read, so that a webhook exists for every change that follows its creation.
@@ -175,7 +215,10 @@ final class EventCollector {
 
   private void save(String history, long number) {
     Position next = new Position(history, number, clock.millis());
-    saved = POSITIONS.edit(registry, CURSOR, _ -> next);
+    superseded = !cursor.save(next);
+    saved = next;
+    saves.restart();
+    idleSaves.restart();
     unsaved = false;
   }
 
@@ -184,12 +227,11 @@ final class EventCollector {
     long end = store.lastChange();
     recipients.refresh();
     if (!saved.history().equals(history)) {
-      announceGap(recipients.all().filter(each -> !each.since().history().equals(history)), MOVED);
+      announceGap(webhooks().filter(each -> !each.since().history().equals(history)), MOVED);
     }
     boolean continues = store.continues(saved.history());
     long needed =
-        recipients
-            .all()
+        webhooks()
             .map(Webhook::since)
             .mapToLong(
                 since -> store.continues(since.history()) ? since.number() : continues ? 0 : end)

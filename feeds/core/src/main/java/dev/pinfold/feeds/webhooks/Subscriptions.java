@@ -3,17 +3,16 @@ package dev.pinfold.feeds.webhooks;
 import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.records.RecordKind;
 import dev.pinfold.pins.records.RecordTable;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.SortedMap;
+import java.util.function.BiConsumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /// The stored webhooks, in one record per owner. Thread-safe.
 ///
-/// Every change is also added to a short list of signals, so that the dispatcher, on whichever
-/// server it runs, polls only one record.
+/// Every change is also added to a short list of signals, so that each dispatcher polls only one
+/// record.
 final class Subscriptions {
 
   private static final String SIGNALS = "signals";
@@ -47,10 +46,8 @@ final class Subscriptions {
     return OWNED.list(registry, after, max);
   }
 
-  Map<Integer, Owned> all() {
-    Map<Integer, Owned> all = new HashMap<>();
-    OWNED.forEach(registry, (id, owned) -> all.put(Integer.valueOf(id), owned));
-    return all;
+  void forEach(BiConsumer<Integer, Owned> action) {
+    OWNED.forEach(registry, (id, owned) -> action.accept(Integer.valueOf(id), owned));
   }
 
   Owned update(int owner, UnaryOperator<Owned> change) {

@@ -25,7 +25,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Each document is a pin. Pins are sorted by their newest matching request, so a page of pins
 /// contains every request down to that of its last pin.
-record OpenSearchQuery(OpenSearchLink link, String alias, PinSource pins) implements RequestIndex {
+record OpenSearchQuery(OpenSearchLink link, String aliases, PinSource pins)
+    implements RequestIndex {
   private static final int GRAM = 3;
 
   @Override
@@ -35,7 +36,7 @@ record OpenSearchQuery(OpenSearchLink link, String alias, PinSource pins) implem
     }
     JsonNode hits;
     try {
-      hits = link.search("/" + alias, search(query, max + 1, behind));
+      hits = link.search("/" + aliases, search(query, max + 1, behind));
     } catch (IOException e) {
       throw new ProblemException(
           Problem.of(
@@ -52,10 +53,9 @@ record OpenSearchQuery(OpenSearchLink link, String alias, PinSource pins) implem
         hits.findValuesAsText("id").stream()
             .flatMap(id -> RequestId.parse(id).stream())
             .filter(id -> query.owner() == RequestSearch.EVERYBODY || id.owner() == query.owner())
-            .filter(
-                id ->
-                    (behind == null || id.compareTo(behind) < 0)
-                        && (floor == null || id.compareTo(floor) >= 0))
+            .filter(id ->
+                (behind == null || id.compareTo(behind) < 0)
+                    && (floor == null || id.compareTo(floor) >= 0))
             .sorted(Comparator.reverseOrder())
             .toList();
     return new Hits(ids, floor).verified(pins.store(), query, max);
@@ -102,14 +102,13 @@ record OpenSearchQuery(OpenSearchLink link, String alias, PinSource pins) implem
     query.tags().forEach(tag -> texts.add(where("term", "tags", tag)));
     query
         .metadata()
-        .forEach(
-            (key, value) -> {
-              texts.add(where("term", "metadata.key", key));
-              // As ignore_above in the mapping.
-              if (value.length() <= 1_024) {
-                texts.add(where("term", "metadata.value", value));
-              }
-            });
+        .forEach((key, value) -> {
+          texts.add(where("term", "metadata.key", key));
+          // As ignore_above in the mapping.
+          if (value.length() <= 1_024) {
+            texts.add(where("term", "metadata.value", value));
+          }
+        });
     if (!texts.isEmpty()) {
       // Only the store can tell whether a truncated request matches.
       Object truncated = where("term", "metadata.key", PinRow.TRUNCATED);

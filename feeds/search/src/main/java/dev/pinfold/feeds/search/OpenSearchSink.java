@@ -53,9 +53,11 @@ public final class OpenSearchSink implements Sink.Rebuildable {
     this.kind = kind;
   }
 
-  /// Searches in it, as long as it is open.
-  public RequestIndex index(PinSource pins) {
-    return new OpenSearchQuery(link, alias, pins);
+  /// Returns an index that searches through this sink's connection, as long as it is open.
+  ///
+  /// @param aliases those of all parts of the feed
+  public RequestIndex index(PinSource pins, List<String> aliases) {
+    return new OpenSearchQuery(link, String.join(",", aliases), pins);
   }
 
   @Override
@@ -151,14 +153,13 @@ public final class OpenSearchSink implements Sink.Rebuildable {
             : link.call("GET", "/" + old + "/_alias", null).path(old).withObject("aliases");
     aliases.withObjectProperty(alias).put("is_write_index", true);
     // Operators' aliases move too, with their filters and routing.
-    aliases.forEachEntry(
-        (name, settings) ->
-            actions
-                .addObject()
-                .putObject("add")
-                .put("index", next)
-                .put("alias", name)
-                .setAll((ObjectNode) settings));
+    aliases.forEachEntry((name, settings) ->
+        actions
+            .addObject()
+            .putObject("add")
+            .put("index", next)
+            .put("alias", name)
+            .setAll((ObjectNode) settings));
     actions.addObject().putObject("remove").put("index", next).put("alias", nextAlias);
     if (old != null) {
       actions.addObject().putObject("remove_index").put("index", old);
@@ -208,16 +209,15 @@ public final class OpenSearchSink implements Sink.Rebuildable {
         link.call("GET", path + "/_alias", null);
       }
       byte[] lines =
-          RowJson.bytes(
-              json -> {
-                for (Row row : batch.rows()) {
-                  action("index", row.key(), batch.stamp(), json);
-                  RowJson.line(json, row::members);
-                }
-                for (String key : batch.removed().keySet()) {
-                  action("delete", key, batch.stamp(), json);
-                }
-              });
+          RowJson.bytes(json -> {
+            for (Row row : batch.rows()) {
+              action("index", row.key(), batch.stamp(), json);
+              RowJson.line(json, row::members);
+            }
+            for (String key : batch.removed().keySet()) {
+              action("delete", key, batch.stamp(), json);
+            }
+          });
       HttpResponse<byte[]> answer =
           link.http()
               .call(

@@ -77,7 +77,8 @@ abstract class SearchEngineContract extends SinkContract {
     for (int i = 0; i < 300; i++) {
       found +=
           pins.assertAnswers(
-              sink.index(pins.source), i % 3 == 0 ? pins.query().withOwner(0) : pins.query());
+              sink.index(pins.source, List.of(name)),
+              i % 3 == 0 ? pins.query().withOwner(0) : pins.query());
     }
     assertTrue(found > 1_000, "only " + found);
   }
@@ -90,7 +91,7 @@ abstract class SearchEngineContract extends SinkContract {
     carry(feed);
     // A check refreshes the index.
     check(feed);
-    assertEquals(1, pins.assertAnswers(sink.index(pins.source), Pins.ofCrowd(40)));
+    assertEquals(1, pins.assertAnswers(sink.index(pins.source, List.of(name)), Pins.ofCrowd(40)));
   }
 
   @Test

@@ -52,15 +52,6 @@ class StatusLeaseTest {
   }
 
   @Test
-  void claim_holderIsStandby_succeedsUnlessBothAre() {
-    first.standBy(true);
-    second.standBy(true);
-    assertNull(first.claim("first"));
-    assertEquals("first", second.claim("second"));
-    assertNull(lease().claim("third"));
-  }
-
-  @Test
   void release_afterPreemption_keepsTheNewHolder() {
     assertNull(first.claim("first"));
     second.preempt();

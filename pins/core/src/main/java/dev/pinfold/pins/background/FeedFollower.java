@@ -1,8 +1,10 @@
 package dev.pinfold.pins.background;
 
 import dev.pinfold.base.ErrorCodes;
+import dev.pinfold.base.Interval;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.model.Pin;
+import dev.pinfold.pins.KeyRange;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.PinStore.PinChange;
 import dev.pinfold.pins.Registry;
@@ -31,6 +33,11 @@ public final class FeedFollower<T> {
 
   private static final int FEED_PAGE = 1_000;
 
+  /// A save is expensive on a remote store, and a successor only repeats the pages since.
+  private static final int POLLS_PER_SAVE = 3;
+
+  private static final int POLLS_PER_CHECK = 20;
+
   private static final RecordTable<Progress> POSITIONS =
       RecordTable.of(RecordKind.FEED_POSITIONS, Progress.class);
 
@@ -38,11 +45,19 @@ public final class FeedFollower<T> {
   private final KeyRange range;
   private final Walk<PinChange> feed;
   private final Walk<T> scan;
+  private final Interval saves;
+
+  /// Limits the reads that notice stored positions which were deleted or replaced.
+  private final Interval checks;
+
   private Runnable onGap = () -> {};
   private boolean rescan;
 
-  /// Whether [#rescan] was called since the last [#step], which may load another scan position.
-  private boolean justRequested;
+  /// Whether [#rescan] was called since the stored progress was last adopted or replaced.
+  private boolean requested;
+
+  /// Whether the stored progress was read, and no other server is known to have changed it.
+  private boolean loaded;
 
   /// The stored progress as of the last read or write.
   private @Nullable Progress saved;
@@ -55,6 +70,8 @@ public final class FeedFollower<T> {
     this.range = range;
     this.feed = new Walk<>(store, this::changes, FEED_PAGE, clock);
     this.scan = scan;
+    this.saves = new Interval(clock, store.idlePollInterval().multipliedBy(POLLS_PER_SAVE));
+    this.checks = new Interval(clock, store.idlePollInterval().multipliedBy(POLLS_PER_CHECK));
   }
 
   /// Creates a follower that cannot recover missed changes.
@@ -96,16 +113,19 @@ public final class FeedFollower<T> {
     long advanced = page.last() - Long.parseLong(after);
     unsaved += page.changes().isEmpty() ? advanced : max;
     return new Listing.Page<>(
-        page.changes().stream().filter(change -> range.contains(change.cid())).toList(),
+        page.changes(),
         Long.toString(page.last()),
         // Commits without a pin also fill a page of the embedded store.
-        page.changes().size() >= max || (advanced >= max && page.last() < store.lastChange()));
+        page.changes().size() >= max
+            || (advanced >= max
+                && store.idlePollInterval().isZero()
+                && page.last() < store.lastChange()));
   }
 
   /// Returns null after a gap.
   private PinStore.@Nullable Feed read(long after, int max) {
     try {
-      return store.changes(after, max);
+      return store.changes(range, after, max);
     } catch (ProblemException e) {
       if (e.problem().code().equals(ErrorCodes.CHANGES_GONE)) {
         return null;
@@ -134,7 +154,7 @@ public final class FeedFollower<T> {
 
   /// Requests another scan. A running one finishes first, so that requests cannot starve its end.
   public void rescan() {
-    justRequested = true;
+    requested = true;
     rescan = scan.hasEnded() || !scan.position().isEmpty();
   }
 
@@ -156,8 +176,9 @@ public final class FeedFollower<T> {
     rescan = progress.rescan();
   }
 
-  /// Processes a page of the feed and of the scan at the positions that the servers share, and
-  /// returns whether more can follow at once.
+  /// Processes a page of the feed and of the scan at their stored positions, and returns whether
+  /// more can follow at once. A new half of a range starts at the positions of the whole. Each save
+  /// is conditional, so a former holder of the range cannot overwrite its successor's progress.
   ///
   /// @param name identifies the stored positions, together with the range
   public boolean step(
@@ -166,28 +187,32 @@ public final class FeedFollower<T> {
       Consumer<List<PinChange>> changed,
       Consumer<List<T>> scanned) {
     String id = name + " " + range;
-    Progress stored = POSITIONS.get(registry, id);
-    if (!Objects.equals(stored, saved)) {
-      boolean requested = rescan && (saved == null || !saved.rescan());
-      resume(stored == null ? new Progress("", "", false) : stored);
-      rescan |= requested;
-      if (justRequested) {
+    loaded = loaded && (!checks.take() || Objects.equals(saved, POSITIONS.get(registry, id)));
+    if (!loaded) {
+      saved = POSITIONS.get(registry, id);
+      Progress start = saved;
+      for (KeyRange whole = range.parent();
+          start == null && whole != null;
+          whole = whole.parent()) {
+        start = POSITIONS.get(registry, name + " " + whole);
+      }
+      resume(start == null ? new Progress("", "", false) : start);
+      if (requested) {
         rescan();
       }
+      loaded = true;
     }
-    saved = stored;
     boolean more = follow(changed);
-    justRequested = false;
     more |= scan(scanned);
     Progress reached = progress();
+    Progress expected = saved;
     // Saving is itself a commit, which must not cause the next save.
-    if (unsaved >= FEED_PAGE / 2 && !reached.equals(stored)) {
-      if (reached.equals(
-          POSITIONS.update(registry, id, old -> Objects.equals(old, stored) ? reached : old))) {
-        saved = reached;
-      }
+    if (unsaved >= FEED_PAGE / 2 && !reached.equals(expected) && saves.take()) {
+      saved = POSITIONS.update(registry, id, old -> Objects.equals(old, expected) ? reached : old);
+      loaded = reached.equals(saved);
+      requested &= !loaded;
       unsaved = 0;
     }
-    return more;
+    return more || !loaded;
   }
 }

@@ -9,7 +9,6 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Objects;
 import java.util.UUID;
-import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -141,15 +140,10 @@ public final class Lease<R extends Lease.Held> {
   }
 
   /// Acquires the lease if it is free, or renews it if that is due.
-  public Claim claim() {
-    return claim(_ -> false);
-  }
+  public synchronized Claim claim() {
 
-  /// Claims the lease, also from a live holder whose record meets a condition.
-  public synchronized Claim claim(Predicate<R> yields) {
     R stored = observe();
-    boolean free =
-        stored == null || stored.holder().isEmpty() || unchanged.isDue() || yields.test(stored);
+    boolean free = stored == null || stored.holder().isEmpty() || unchanged.isDue();
     if (isOwn() ? renewals.isDue() : free) {
       write(self);
     }

@@ -4,6 +4,7 @@ import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinRequest;
 import dev.pinfold.model.PlacementStatus;
+import dev.pinfold.pins.KeyRange;
 import dev.pinfold.pins.PinBatches;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.Registry;
@@ -36,17 +37,17 @@ public interface Listing<T> {
   /// Lists the pins of a range.
   static Listing<Pin> pins(PinStore store, KeyRange range) {
     return (after, max) -> {
-      List<Pin> pins = PinBatches.page(store, cid(after), max);
+      List<Pin> pins = PinBatches.page(store, range, cid(after), max);
       Cid last = pins.isEmpty() ? null : pins.getLast().cid();
-      boolean more = last != null && (pins.size() == max || !store.page(last, 1).isEmpty());
-      return within(range, pins, Pin::cid, more ? last : null);
+      boolean more = last != null && (pins.size() == max || !store.page(range, last, 1).isEmpty());
+      return new Page<>(pins, more ? last : null);
     };
   }
 
   /// Lists the [abridged][Pin#abridged] pins with a placement on a peer.
   static Listing<Pin> placed(PinStore store, KeyRange range, String peer) {
     return (after, max) -> {
-      PinStore.PinPage page = store.placed(peer, range.buckets(), cid(after), max);
+      PinStore.PinPage page = store.placed(peer, range, cid(after), max);
       return new Page<>(page.pins(), page.next());
     };
   }
@@ -55,45 +56,35 @@ public interface Listing<T> {
   ///
   /// @param peer null for all peers
   static Listing<Pin> unsettled(
-      PinStore store, KeyRange range, @Nullable String peer, Set<PlacementStatus> statuses) {
+      PinStore store, @Nullable String peer, Set<PlacementStatus> statuses) {
     return (after, max) -> {
       PinStore.PinPage page =
           peer == null
               ? store.unsettled(statuses, max, after)
               : store.unsettled(peer, statuses, max, after);
-      return within(range, page.pins(), Pin::cid, page.next());
+      return new Page<>(page.pins(), page.next());
     };
   }
 
   /// Lists the requests that match a query.
-  static Listing<PinRequest> requests(PinStore store, KeyRange range, RequestQuery query) {
+  static Listing<PinRequest> requests(PinStore store, RequestQuery query) {
     return (after, max) -> {
       PinStore.RequestPage page = store.requests(query, max, after);
-      return within(range, page.requests(), PinRequest::cid, page.next());
+      return new Page<>(page.requests(), page.next());
     };
   }
 
-  /// Lists the ids of a kind of records whose ids are CIDs.
+  /// Lists a range's share of the ids of a kind of records whose ids are CIDs.
   static Listing<Cid> records(Registry registry, KeyRange range, RecordKind kind) {
     return (after, max) -> {
-      List<Cid> cids =
-          kind.list(registry, after == null ? "" : after, max).keySet().stream()
-              .map(Cid::parse)
-              .toList();
-      return within(range, cids, cid -> cid, cids.size() < max ? null : cids.getLast());
+      Registry.Page page = registry.scan(kind.storedName(), range, after, max);
+      return new Page<>(page.records().keySet().stream().map(Cid::parse).toList(), page.next());
     };
   }
 
   /// Returns the CID in the token of a list of pins.
   static @Nullable Cid cid(@Nullable String token) {
     return token == null ? null : Cid.parse(token);
-  }
-
-  /// Returns a page with those items that are in a range.
-  static <T> Page<T> within(
-      KeyRange range, List<T> items, Function<T, Cid> cid, @Nullable Object next) {
-    return new Page<>(
-        items.stream().filter(item -> range.contains(cid.apply(item))).toList(), next);
   }
 
   /// Returns the same list with each page's items converted.

@@ -20,8 +20,8 @@ import dev.pinfold.pins.Submission;
 import dev.pinfold.pins.allocation.Allocators;
 import dev.pinfold.pins.allocation.BalancedAllocator;
 import dev.pinfold.pins.allocation.Candidates;
-import dev.pinfold.pins.background.KeyRange;
 import dev.pinfold.pins.background.Listing;
+import dev.pinfold.pins.background.Ranges;
 import dev.pinfold.pins.background.StoreFailures;
 import dev.pinfold.pins.background.Walk;
 import dev.pinfold.pins.records.RecordKind;
@@ -45,7 +45,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Relabels the requests and retentions of owners whose class or tier has changed, then asks the
-/// reconciler to move their replicas. Progress is stored, so any server can continue.
+/// reconciler to move their replicas. Progress is stored, so the next holder of an owner's range
+/// continues.
 ///
 /// Another server can create requests with the former class behind the cursor. The pass is
 /// therefore repeated after [#SETTLE]. One thread calls [#step].
@@ -77,6 +78,7 @@ public final class ClassChanges {
 
   private final OwnerClasses classes;
   private final Registry registry;
+  private final Ranges ranges;
   private final PinStore store;
   private final PinWriter writer;
   private final Supplier<Candidates> candidates;
@@ -97,6 +99,7 @@ public final class ClassChanges {
   public ClassChanges(
       OwnerClasses classes,
       Registry registry,
+      Ranges ranges,
       PinStore store,
       PinWriter writer,
       Supplier<Candidates> candidates,
@@ -105,6 +108,7 @@ public final class ClassChanges {
       Clock clock) {
     this.classes = classes;
     this.registry = registry;
+    this.ranges = ranges;
     this.store = store;
     this.writer = writer;
     this.candidates = candidates;
@@ -122,7 +126,7 @@ public final class ClassChanges {
 
   /// Relabels one page of the next owner, and returns whether more can follow at once.
   public boolean step() {
-    if (olderWriteChecks.isDue()) {
+    if (olderWriteChecks.isDue() && ranges.holds(RecordKind.CLASS_CHANGES.storedName())) {
       new ClassRecords(registry)
           .forEachOwnerAfter(olderWrite.get(), owner -> schedule(registry, owner, clock.instant()));
       olderWriteChecks.restart();
@@ -136,7 +140,7 @@ public final class ClassChanges {
       seen.add(new Pass(owner, progress));
       // The time may come from a clock that was ahead.
       Duration age = Duration.between(Instant.parse(progress.changed()), clock.instant()).abs();
-      if (!progress.repeat() || age.compareTo(SETTLE) >= 0) {
+      if ((!progress.repeat() || age.compareTo(SETTLE) >= 0) && ranges.holdsOwner(owner)) {
         progressed |= PeriodicTask.attempt("the owner " + owner, () -> advance(owner, progress));
         return true;
       }
@@ -160,9 +164,7 @@ public final class ClassChanges {
         walks
             .computeIfAbsent(
                 new Pass(owner, stored),
-                _ ->
-                    new Walk<>(
-                        store, Listing.requests(store, KeyRange.ALL, query), Walk.PAGE, clock))
+                _ -> new Walk<>(store, Listing.requests(store, query), Walk.PAGE, clock))
             .resume(stored.position());
     boolean more = walk.step(requests -> relabel(owner, stored, requests));
     Progress next;

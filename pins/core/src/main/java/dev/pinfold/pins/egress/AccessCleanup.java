@@ -2,18 +2,18 @@ package dev.pinfold.pins.egress;
 
 import dev.pinfold.base.Interval;
 import dev.pinfold.model.Cid;
+import dev.pinfold.pins.KeyRange;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.background.FeedFollower;
-import dev.pinfold.pins.background.KeyRange;
 import dev.pinfold.pins.background.Listing;
 import dev.pinfold.pins.background.Walk;
 import dev.pinfold.pins.records.RecordKind;
 import java.time.Duration;
 import java.time.InstantSource;
 
-/// Deletes the [AccessCounts] of removed pins. After a gap in the change feed, it checks every
-/// record. One thread calls [#step].
+/// Deletes the [AccessCounts] of the removed pins of one range. After a gap in the change feed, it
+/// checks every record. One thread calls [#step].
 public final class AccessCleanup {
 
   private final Registry registry;
@@ -21,14 +21,14 @@ public final class AccessCleanup {
   private final FeedFollower<Cid> follower;
   private final Interval polls;
 
-  public AccessCleanup(PinStore store, Registry registry, InstantSource clock) {
+  public AccessCleanup(PinStore store, Registry registry, KeyRange range, InstantSource clock) {
     this.registry = registry;
     this.counts = new AccessCounts(store, registry);
-    Listing<Cid> records = Listing.records(registry, KeyRange.ALL, RecordKind.PIN_ACCESS);
+    Listing<Cid> records = Listing.records(registry, range, RecordKind.PIN_ACCESS);
     this.follower =
-        new FeedFollower<>(
-            store, KeyRange.ALL, new Walk<>(store, records, Walk.PAGE, clock), clock);
-    this.polls = new Interval(clock, Duration.ofSeconds(5));
+        new FeedFollower<>(store, range, new Walk<>(store, records, Walk.PAGE, clock), clock);
+    this.polls =
+        new Interval(clock, Duration.ofSeconds(5).plus(store.idlePollInterval().multipliedBy(3)));
   }
 
   /// Does a limited amount of work, and returns whether more is waiting.

@@ -3,6 +3,7 @@ package dev.pinfold.pins.health;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Requirement;
 import dev.pinfold.model.Tier;
+import dev.pinfold.pins.KeyRange;
 import dev.pinfold.pins.assessment.Replica;
 import dev.pinfold.pins.assessment.ReplicaState;
 import dev.pinfold.pins.assessment.Replicas;
@@ -17,7 +18,9 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A temporary map from CIDs to their [Replicas] and health. It is a B-tree of two levels: the root
@@ -25,10 +28,12 @@ import org.jspecify.annotations.Nullable;
 /// health, so a listing reads only leaves with a match.
 ///
 /// ```
-/// row = length:2 health:1 cidLength:1 cid since:8 stage:1 wanted:1 min:2 max:2 replicas policy
+/// row = length:2 health:1 keyLength:1 key:8 cid since:8 stage:1 wanted:1 min:2 max:2 replicas policy
 /// policy = count:2 (classNumber:2 min:2 max:2 tierNumber:2)... preferring:1
 /// replicas = count:2 (peerNumber:2 state:1 partial:1)...
 /// ```
+///
+/// Rows are in the order of the pins' keys in the store, and then of their CIDs' bytes.
 ///
 /// Thread-safe. After a failed write the table must be discarded.
 final class HealthTable implements AutoCloseable {
@@ -37,7 +42,7 @@ final class HealthTable implements AutoCloseable {
   private static final int LEAVES_MAX = 1 << 19;
 
   private static final int HEALTH_OFFSET = 2;
-  private static final int CID_OFFSET = 4;
+  private static final int KEY_OFFSET = 4;
   private static final PinHealth[] HEALTHS = PinHealth.values();
   private static final Replicas.Stage[] STAGES = Replicas.Stage.values();
   private static final ReplicaState[] STATES = ReplicaState.values();
@@ -56,6 +61,7 @@ final class HealthTable implements AutoCloseable {
   }
 
   private final PageFile file;
+  private final ToLongFunction<Cid> keys;
   private final TreeMap<byte[], Leaf> root = new TreeMap<>(Arrays::compareUnsigned);
   private final List<Leaf> leaves = new ArrayList<>();
   private final long[] totals = new long[HEALTHS.length];
@@ -66,9 +72,10 @@ final class HealthTable implements AutoCloseable {
   private final byte[] bytes = new byte[2 * PageFile.PAGE_BYTES];
 
   private final ByteBuffer buffer = ByteBuffer.wrap(bytes);
-  private long availabilityChanges;
+  private final long[] changes = new long[HEALTHS.length];
 
-  HealthTable(Path directory) {
+  HealthTable(Path directory, ToLongFunction<Cid> keys) {
+    this.keys = keys;
     this.file = new PageFile(directory);
     addLeaf(new byte[0]);
   }
@@ -77,9 +84,20 @@ final class HealthTable implements AutoCloseable {
     return totals[health.ordinal()];
   }
 
-  /// Returns how often a row has become unavailable or has ceased to be so.
-  synchronized long availabilityChanges() {
-    return availabilityChanges;
+  /// Returns how often a row has got a health or has ceased to have it.
+  synchronized long changes(PinHealth health) {
+    return changes[health.ordinal()];
+  }
+
+  private byte[] keyOf(Cid cid) {
+    return keyOf(keys.applyAsLong(cid), cid.bytes());
+  }
+
+  private static byte[] keyOf(long key, byte[] cid) {
+    return ByteBuffer.allocate(Long.BYTES + cid.length)
+        .putLong(key ^ Long.MIN_VALUE)
+        .put(cid)
+        .array();
   }
 
   /// Returns the number of leaves. A split moves rows only to a new last leaf, so an iteration by
@@ -100,18 +118,21 @@ final class HealthTable implements AutoCloseable {
     return count;
   }
 
-  /// Returns up to `max` rows with a health, in the order of their CIDs' bytes.
-  synchronized List<Row> list(PinHealth health, @Nullable Cid after, int max) {
-    byte[] key = after == null ? new byte[0] : after.bytes();
+  /// Returns up to `max` rows of a range with a health, in order.
+  ///
+  /// @param after null, or a CID of the range
+  synchronized List<Row> list(PinHealth health, KeyRange range, @Nullable Cid after, int max) {
+    byte[] key = after == null ? keyOf(range.first(), new byte[0]) : keyOf(after);
+    byte[] end = keyOf(range.last(), new byte[] {-1});
     List<Row> rows = new ArrayList<>();
-    for (Leaf leaf : root.tailMap(root.floorKey(key)).values()) {
+    for (Leaf leaf : root.subMap(root.floorKey(key), end).values()) {
       if (rows.size() >= Math.min(max, count(health))) {
         break;
       }
       if (leaf.counts[health.ordinal()] > 0) {
         load(leaf);
         for (int at = 0; at < leaf.length && rows.size() < max; at = next(at)) {
-          if (healthAt(at) == health && compare(at, key) > 0) {
+          if (healthAt(at) == health && compare(at, key) > 0 && compare(at, end) < 0) {
             rows.add(decode(at));
           }
         }
@@ -121,7 +142,7 @@ final class HealthTable implements AutoCloseable {
   }
 
   synchronized @Nullable Row get(Cid cid) {
-    byte[] key = cid.bytes();
+    byte[] key = keyOf(cid);
     Leaf leaf = load(root.floorEntry(key).getValue());
     int at = find(leaf, key);
     return at < leaf.length && compare(at, key) == 0 ? decode(at) : null;
@@ -129,7 +150,7 @@ final class HealthTable implements AutoCloseable {
 
   /// Replaces the row of a CID. Null stands for an absent row.
   synchronized void update(Cid cid, UnaryOperator<@Nullable Row> change) {
-    byte[] key = cid.bytes();
+    byte[] key = keyOf(cid);
     Leaf leaf = load(root.floorEntry(key).getValue());
     int at = find(leaf, key);
     Row before = at < leaf.length && compare(at, key) == 0 ? decode(at) : null;
@@ -157,7 +178,7 @@ final class HealthTable implements AutoCloseable {
     if (Objects.equals(before, after)) {
       return false;
     }
-    long unavailable = count(PinHealth.UNAVAILABLE);
+
     byte[] row = after == null ? new byte[0] : encode(after);
     int rest = before == null ? at : next(at);
     System.arraycopy(bytes, rest, bytes, at + row.length, leaf.length - rest);
@@ -169,7 +190,11 @@ final class HealthTable implements AutoCloseable {
     if (after != null) {
       add(leaf, after.health(), 1);
     }
-    availabilityChanges += Math.abs(count(PinHealth.UNAVAILABLE) - unavailable);
+    if (before == null || after == null || before.health() != after.health()) {
+      Stream.of(before, after)
+          .filter(Objects::nonNull)
+          .forEach(each -> changes[each.health().ordinal()]++);
+    }
     return true;
   }
 
@@ -236,15 +261,15 @@ final class HealthTable implements AutoCloseable {
   }
 
   private int keyEnd(int at) {
-    return at + CID_OFFSET + Byte.toUnsignedInt(bytes[at + CID_OFFSET - 1]);
+    return at + KEY_OFFSET + Byte.toUnsignedInt(bytes[at + KEY_OFFSET - 1]);
   }
 
   private byte[] keyAt(int at) {
-    return Arrays.copyOfRange(bytes, at + CID_OFFSET, keyEnd(at));
+    return Arrays.copyOfRange(bytes, at + KEY_OFFSET, keyEnd(at));
   }
 
   private int compare(int at, byte[] key) {
-    return Arrays.compareUnsigned(bytes, at + CID_OFFSET, keyEnd(at), key, 0, key.length);
+    return Arrays.compareUnsigned(bytes, at + KEY_OFFSET, keyEnd(at), key, 0, key.length);
   }
 
   private Row decode(int at) {
@@ -258,7 +283,11 @@ final class HealthTable implements AutoCloseable {
             decodeReplicas(),
             decodeRequirements(),
             buffer.get() != 0);
-    return new Row(Cid.of(keyAt(at)), replicas, healthAt(at), since);
+    return new Row(
+        Cid.of(Arrays.copyOfRange(bytes, at + KEY_OFFSET + Long.BYTES, keyEnd(at))),
+        replicas,
+        healthAt(at),
+        since);
   }
 
   private List<Requirement> decodeRequirements() {
@@ -284,10 +313,10 @@ final class HealthTable implements AutoCloseable {
   }
 
   private byte[] encode(Row row) {
-    byte[] key = row.cid().bytes();
+    byte[] key = keyOf(row.cid());
     Replicas replicas = row.replicas();
     int numbers = 4 + 5 * replicas.requirements().size() + 2 * replicas.all().size();
-    byte[] encoded = new byte[CID_OFFSET + key.length + Long.BYTES + 3 + Character.BYTES * numbers];
+    byte[] encoded = new byte[KEY_OFFSET + key.length + Long.BYTES + 3 + Character.BYTES * numbers];
     ByteBuffer out =
         ByteBuffer.wrap(encoded)
             .putChar((char) encoded.length)

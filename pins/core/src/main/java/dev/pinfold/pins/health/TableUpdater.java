@@ -2,28 +2,25 @@ package dev.pinfold.pins.health;
 
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
+import dev.pinfold.pins.KeyRange;
 import dev.pinfold.pins.PinBatches;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.Topology;
 import dev.pinfold.pins.assessment.Replicas;
 import dev.pinfold.pins.background.FeedFollower;
-import dev.pinfold.pins.background.KeyRange;
 import dev.pinfold.pins.background.Listing;
 import dev.pinfold.pins.background.Pacer;
 import dev.pinfold.pins.background.Walk;
 import dev.pinfold.pins.health.HealthTable.Row;
 import java.time.Clock;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/// Fills a [HealthTable] with one scan, and updates it from the change feed and the state of the
-/// peers. This module's `DESIGN.md` explains why no change is missed.
+/// Fills the [HealthTable] of one range with one scan, and updates it from the change feed and the
+/// state of the peers. This module's `DESIGN.md` explains why no change is missed.
 ///
 /// One thread calls [#step]. A step that fails to read the store can be repeated.
 final class TableUpdater {
@@ -32,6 +29,7 @@ final class TableUpdater {
   private static final int LEAVES_PER_STEP = 256;
 
   private final PinStore store;
+  private final KeyRange range;
   private final HealthTable table;
   private final Clock clock;
   private final long healthyMax;
@@ -58,17 +56,18 @@ final class TableUpdater {
   private volatile boolean scanned;
   private volatile boolean keepsHealthy;
 
-  TableUpdater(PinStore store, HealthTable table, long healthyMax, Clock clock) {
+  TableUpdater(PinStore store, KeyRange range, HealthTable table, long healthyMax, Clock clock) {
+    this.range = range;
     this.store = store;
     this.table = table;
     this.healthyMax = healthyMax;
     this.clock = clock;
-    this.scan = new Walk<>(store, Listing.pins(store, KeyRange.ALL), Walk.PAGE, clock);
+    this.scan = new Walk<>(store, Listing.pins(store, range), Walk.PAGE, clock);
     this.follower =
-        new FeedFollower<>(store, KeyRange.ALL, scan, clock)
+        new FeedFollower<>(store, range, scan, clock)
             .startAt(store.lastChange())
             .onGap(() -> outdated = true);
-    this.keepsHealthy = store.pinCount() <= healthyMax;
+    this.keepsHealthy = (double) store.pinCount() * range.share() <= (double) healthyMax;
     if (!keepsHealthy) {
       scan.limitedBy(new Pacer.Budget(clock));
     }
@@ -81,6 +80,11 @@ final class TableUpdater {
 
   HealthTable table() {
     return table;
+  }
+
+  /// Returns the number up to which the table has all changes.
+  long position() {
+    return follower.number();
   }
 
   boolean isScanned() {
@@ -133,20 +137,19 @@ final class TableUpdater {
         follower.rescan();
       }
       next.nodes()
-          .forEach(
-              (peer, node) -> {
-                Topology.Node old = topology.nodes().get(peer);
-                if (old == null
-                    || !old.tags().equals(node.tags())
-                    || old.draining() != node.draining()
-                    || old.degraded() != node.degraded()) {
-                  depart(peer);
-                  // Another place in a failure domain can improve the spread of such pins.
-                  if (crowded && !node.draining()) {
-                    follower.rescan();
-                  }
-                }
-              });
+          .forEach((peer, node) -> {
+            Topology.Node old = topology.nodes().get(peer);
+            if (old == null
+                || !old.tags().equals(node.tags())
+                || old.draining() != node.draining()
+                || old.degraded() != node.degraded()) {
+              depart(peer);
+              // Another place in a failure domain can improve the spread of such pins.
+              if (crowded && !node.draining()) {
+                follower.rescan();
+              }
+            }
+          });
     }
     topology = next;
   }
@@ -165,35 +168,18 @@ final class TableUpdater {
   }
 
   private void update(List<PinStore.PinChange> changes) {
-    Map<Cid, PinStore.PinChange> latest = new LinkedHashMap<>();
-    changes.forEach(change -> latest.put(change.cid(), change));
-    List<Cid> unread = new ArrayList<>();
-    for (PinStore.PinChange change : latest.values()) {
-      Pin recent = store.recentPin(change);
-      if (recent == null) {
-        unread.add(change.cid());
-      } else {
-        put(recent);
-      }
-    }
-    PinBatches.forEach(
-        store,
-        unread,
-        (cids, pins) -> {
-          for (int i = 0; i < cids.size(); i++) {
-            Pin pin = pins.get(i);
-            if (pin == null) {
-              write(cids.get(i), _ -> null);
-            } else {
-              put(pin);
-            }
+    PinBatches.changed(store, changes)
+        .forEach((cid, pin) -> {
+          if (pin == null) {
+            write(cid, _ -> null);
+          } else {
+            put(pin);
           }
         });
   }
 
   private void depart(String peer) {
-    departed.put(
-        peer, new Walk<>(store, Listing.placed(store, KeyRange.ALL, peer), PEER_PAGE, clock));
+    departed.put(peer, new Walk<>(store, Listing.placed(store, range, peer), PEER_PAGE, clock));
   }
 
   private void listDepartedPeer(Pacer pacer) {
@@ -201,13 +187,12 @@ final class TableUpdater {
       return;
     }
     Walk<Pin> walk = departed.firstEntry().getValue().pacedBy(pacer);
-    walk.step(
-        pins -> {
-          for (Pin pin : pins) {
-            put(pin);
-            pacer.pause();
-          }
-        });
+    walk.step(pins -> {
+      for (Pin pin : pins) {
+        put(pin);
+        pacer.pause();
+      }
+    });
     if (walk.hasEnded()) {
       departed.pollFirstEntry();
     }

@@ -12,7 +12,6 @@ import dev.pinfold.model.RequestId;
 import dev.pinfold.pins.Outcome;
 import dev.pinfold.pins.PinBatches;
 import dev.pinfold.pins.PinStore;
-import dev.pinfold.pins.background.KeyRange;
 import dev.pinfold.pins.background.Listing;
 import dev.pinfold.pins.background.StoreFailures;
 import dev.pinfold.pins.background.Walk;
@@ -146,8 +145,7 @@ final class JobPage {
   private @Nullable String failing(@Nullable String peer, @Nullable String cursor) {
     PinStore store = services.store();
     Walk<Pin> walk =
-        new Walk<>(
-                store, Listing.unsettled(store, KeyRange.ALL, peer, FAILED), PINS, services.clock())
+        new Walk<>(store, Listing.unsettled(store, peer, FAILED), PINS, services.clock())
             .resume(Objects.requireNonNullElse(cursor, ""));
     long left = Math.max(0, job.total() - job.progress().seen());
     List<Cid> cids = walk.next().stream().limit(left).map(Pin::cid).toList();

@@ -1,6 +1,7 @@
 package dev.pinfold.pins.move;
 
 import dev.pinfold.pins.ChangeWatch;
+import dev.pinfold.pins.KeyRange;
 import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.records.ConcurrentWrites;
 import dev.pinfold.pins.records.RecordKind;
@@ -12,7 +13,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -71,20 +71,22 @@ final class RecordCopy implements AutoCloseable {
 
   /// Copies each record that `listed` has, unless `other` has the same.
   private void compare(RecordKind kind, Registry listed, Registry other) {
-    String after = "";
+    String token = null;
     while (true) {
-      SortedMap<String, byte[]> page = kind.list(listed, after, Registry.PAGE);
+      Registry.Page page = kind.scan(listed, KeyRange.ALL, token);
       Map<String, byte[]> others =
-          page.isEmpty() ? Map.of() : kind.list(other, after, Registry.PAGE);
+          page.records().isEmpty() || kind.isScattered()
+              ? Map.of()
+              : kind.scan(other, KeyRange.ALL, token).records();
       copy(
-          page.keySet().stream()
-              .filter(id -> !Arrays.equals(page.get(id), others.get(id)))
-              .map(id -> new Key(kind, id))
+          page.records().entrySet().stream()
+              .filter(record -> !Arrays.equals(record.getValue(), others.get(record.getKey())))
+              .map(record -> new Key(kind, record.getKey()))
               .toList());
-      if (page.size() < Registry.PAGE) {
+      token = page.next();
+      if (token == null) {
         return;
       }
-      after = page.lastKey();
       copyChanges();
     }
   }

@@ -11,6 +11,7 @@ import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.model.RequestId;
 import dev.pinfold.pins.Command;
 import dev.pinfold.pins.ForwardingPinStore;
+import dev.pinfold.pins.KeyRange;
 import dev.pinfold.pins.MovablePinStore;
 import dev.pinfold.pins.Outcome;
 import dev.pinfold.pins.PinStore;
@@ -32,7 +33,11 @@ final class ServingPinStore extends ForwardingPinStore {
 
   private static final char SEPARATOR = '~';
 
+  /// A number that the feed of a remote store has reached, which saves a read of its end.
+  private record Reached(@Nullable PinStore store, long number) {}
+
   private final Serving serving;
+  private volatile Reached reached = new Reached(null, 0);
 
   ServingPinStore(Serving serving) {
     this.serving = serving;
@@ -105,7 +110,12 @@ final class ServingPinStore extends ForwardingPinStore {
 
   @Override
   public int forget(Instant before, int max) {
-    return serving.gate().pass(() -> delegate().forget(before, max));
+    return forget(KeyRange.ALL, before, max);
+  }
+
+  @Override
+  public int forget(KeyRange range, Instant before, int max) {
+    return serving.gate().pass(() -> delegate().forget(range, before, max));
   }
 
   // ---- pages
@@ -167,8 +177,17 @@ final class ServingPinStore extends ForwardingPinStore {
 
   @Override
   public Feed changes(long after, int max) {
+    return changes(KeyRange.ALL, after, max);
+  }
+
+  @Override
+  public Feed changes(KeyRange range, long after, int max) {
     PinStore store = delegate();
-    long last = store.lastChange();
+    Reached known = reached;
+    long last =
+        store.equals(known.store()) && after <= known.number()
+            ? known.number()
+            : store.lastChange();
     if (after > last) {
       throw new ProblemException(
           Problem.of(
@@ -179,7 +198,11 @@ final class ServingPinStore extends ForwardingPinStore {
               .with("after", after)
               .with("last", last));
     }
-    return store.changes(after, max);
+    Feed page = store.changes(range, after, max);
+    if (store.isShared()) {
+      reached = new Reached(store, Math.max(last, page.last()));
+    }
+    return page;
   }
 
   // ---- the rest

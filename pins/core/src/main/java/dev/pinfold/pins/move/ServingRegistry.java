@@ -1,5 +1,6 @@
 package dev.pinfold.pins.move;
 
+import dev.pinfold.pins.KeyRange;
 import dev.pinfold.pins.Registry;
 import java.util.SortedMap;
 import java.util.function.BiConsumer;
@@ -60,6 +61,11 @@ final class ServingRegistry implements Registry {
   @Override
   public SortedMap<String, byte[]> list(String kind, String prefix, String after, int max) {
     return now().list(kind, prefix, after, max);
+  }
+
+  @Override
+  public Page scan(String kind, KeyRange range, @Nullable String token, int max) {
+    return now().scan(kind, range, token, max);
   }
 
   @Override

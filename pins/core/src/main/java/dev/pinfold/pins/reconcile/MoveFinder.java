@@ -2,9 +2,9 @@ package dev.pinfold.pins.reconcile;
 
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
+import dev.pinfold.pins.KeyRange;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.allocation.Allocators;
-import dev.pinfold.pins.background.KeyRange;
 import dev.pinfold.pins.background.Listing;
 import dev.pinfold.pins.background.Walk;
 import java.time.InstantSource;

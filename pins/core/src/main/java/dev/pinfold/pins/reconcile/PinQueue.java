@@ -256,7 +256,7 @@ final class PinQueue {
     }
   }
 
-  /// Cancels the visits after failed moves, because another server has the lease.
+  /// Cancels the visits after failed moves, because this server holds no range.
   void cancelVisits() {
     unread().forEach(this::finish);
     ready().forEach(level -> level.forEach(this::finish));

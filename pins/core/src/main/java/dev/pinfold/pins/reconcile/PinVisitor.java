@@ -166,11 +166,16 @@ final class PinVisitor {
     if (!plan.writes() && plan.awaited().stream().anyMatch(failed)) {
       plan = Planner.plan(pin, removed, busy.or(backingOff), state.candidates(), state.now());
     }
-    if (plan.writes()) {
+    if (plan.writes() && !Planner.isLimited(pin)) {
       plan.copies().forEach(target -> transfers.start(pin, target, state));
       return plan;
     }
-    if (plan.awaited().stream().allMatch(backingOff)) {
+    if (plan.writes()) {
+      if (transfers.tryStart(pin, plan.copies(), state)) {
+        return plan;
+      }
+      awaitWindow(entry, urgency);
+    } else if (plan.awaited().stream().allMatch(backingOff)) {
       conclude(entry, pin, null, state);
     } else if (suspended) {
       conclude(entry, pin, Obstacle.of(Obstacle.Reason.SUSPENDED, pin, ""), state);

@@ -111,17 +111,15 @@ final class RebalanceMoves implements MoveFinder.Sink {
       if (PlacementNotes.leaving(pin) != null) {
         ended.remove(pin.cid());
         pin.placements()
-            .forEach(
-                (peer, placement) -> {
-                  if (placement.status() == PlacementStatus.FAILED) {
-                    failedBytes.merge(peer, pin.size(), Long::sum);
-                    failure =
-                        "waiting for %s on %s: %s"
-                            .formatted(pin.cid(), peer, placement.waitReason());
-                  } else if (!current.isLive(peer) && pin.allocations().contains(peer)) {
-                    failure = "waiting for the peer " + peer + ", which is down";
-                  }
-                });
+            .forEach((peer, placement) -> {
+              if (placement.status() == PlacementStatus.FAILED) {
+                failedBytes.merge(peer, pin.size(), Long::sum);
+                failure =
+                    "waiting for %s on %s: %s".formatted(pin.cid(), peer, placement.waitReason());
+              } else if (!current.isLive(peer) && pin.allocations().contains(peer)) {
+                failure = "waiting for the peer " + peer + ", which is down";
+              }
+            });
       } else if (!pin.allocations().contains(move.from())) {
         finishedPins++;
         finishedBytes += move.bytes();
@@ -198,11 +196,12 @@ final class RebalanceMoves implements MoveFinder.Sink {
     if (to == null) {
       return true;
     }
-    if (transfers.busy(pin, false, state).test(to)) {
+    if (transfers.busy(pin, false, state).test(to)
+        || !transfers.tryStart(pin, List.of(to), state)) {
       return false;
     }
     batch.add(new Assignment(Planner.move(pin, from, to, state), to));
-    transfers.start(pin, to, state);
+
     pending.put(pin.cid(), new Move(from, pin.size()));
     balance.add(from, -pin.size());
     balance.add(to, pin.size());

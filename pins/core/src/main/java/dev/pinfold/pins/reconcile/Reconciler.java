@@ -5,8 +5,9 @@ import dev.pinfold.base.SteadyClock;
 import dev.pinfold.model.Cid;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.Registry;
-import dev.pinfold.pins.background.Lease;
+import dev.pinfold.pins.background.Duty;
 import dev.pinfold.pins.background.Pacer;
+import dev.pinfold.pins.background.Ranges;
 import dev.pinfold.pins.health.HealthMonitor;
 import dev.pinfold.pins.health.PinHealth;
 import dev.pinfold.pins.work.Arrivals;
@@ -20,6 +21,8 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
@@ -55,7 +58,7 @@ public final class Reconciler {
   /// The state of repairs.
   ///
   /// @param suspended the peers whose outage suspends reallocation; empty if it is not suspended
-  /// @param transfers the copies in flight that this server counts
+  /// @param transfers the copies in flight
   public record Status(
       Set<String> suspended,
       int sweeps,
@@ -65,17 +68,25 @@ public final class Reconciler {
       List<ModeChanges.Drain> drains,
       RepairLimits limits) {}
 
+  private static final Ranges.Topic<TransferShares.Share> IN_FLIGHT =
+      new Ranges.Topic<>("transfers", TransferShares.Share.class);
+
+  /// The name whose holder starts the sweeps that no change of a peer causes, and runs the
+  /// rebalance.
+  private static final String COORDINATOR = "reconciler";
+
   private final Fleet fleet;
   private final SweepQueue queue;
   private final SweepTriggers triggers;
   private final Transfers transfers;
   private final ModeChanges modes;
   private final Rebalancer rebalancer;
-  private final Lease<Lease.Plain> lease;
+  private final Ranges ranges;
+  private final SweepParts parts;
   private final ReconcilerContext context;
   private final PinVisitor visitor;
   private final InstantSource timer;
-  private final Map<SweepId, Sweep> running = new LinkedHashMap<>();
+  private final Map<SweepParts.Id, Sweep> running = new LinkedHashMap<>();
   private final Pacer pacer;
 
   /// The steps in which the rebalance has started copies since a scan last had its turn.
@@ -100,6 +111,7 @@ public final class Reconciler {
       Arrivals arrivals,
       HealthMonitor health,
       Registry registry,
+      Ranges ranges,
       Fleet fleet,
       Pacer pacer,
       InstantSource clock) {
@@ -108,7 +120,10 @@ public final class Reconciler {
     this.timer = SteadyClock.timer(clock);
     this.queue = new SweepQueue(registry, fleet);
     this.triggers = new SweepTriggers(store, registry, fleet, queue);
-    this.transfers = new Transfers(store, fleet, timer);
+    this.ranges = ranges;
+    this.parts = new SweepParts(registry, ranges, queue, clock);
+    this.transfers =
+        new Transfers(store, fleet, ranges, new TransferShares(registry, ranges), timer);
     this.modes =
         new ModeChanges(store, new PendingUploads(store, registry), fleet, queue, this::wake);
     this.context =
@@ -118,7 +133,7 @@ public final class Reconciler {
             writer,
             arrivals,
             fleet,
-            queue,
+            parts,
             new PinQueue(timer),
             transfers,
             modes,
@@ -126,7 +141,7 @@ public final class Reconciler {
             clock);
     this.visitor = new PinVisitor(context);
     this.rebalancer = new Rebalancer(context, registry, this::wake);
-    this.lease = Lease.of(registry, "holder", clock, Duration.ofSeconds(6)).preempt();
+    ranges.publish(IN_FLIGHT, transfers::total);
   }
 
   public SweepTriggers triggers() {
@@ -153,11 +168,13 @@ public final class Reconciler {
 
   /// Returns the state as of the last step, without reading the store.
   public Status status() {
+    TransferShares.Share inFlight =
+        ranges.others(IN_FLIGHT).stream().reduce(transfers.total(), TransferShares.Share::plus);
     return new Status(
         fleet.state().suspended(),
         pending,
-        transfers.count(),
-        transfers.bytes(),
+        inFlight.copies(),
+        inFlight.bytes(),
         obstacles,
         drains,
         fleet.limits());
@@ -218,36 +235,37 @@ public final class Reconciler {
   public synchronized Step advance() {
     String current = context.store().history();
     if (!current.equals(timeline)) {
-      lease.observe();
+
       discardMemory();
       timeline = current;
     }
+    boolean coordinating = ranges.holds(COORDINATOR);
     triggers.checkScans();
-    triggers.checkMisplaced(context.health().counts().of(PinHealth.MISPLACED) > 0, timer.instant());
+    triggers.checkMisplaced(
+        coordinating && context.health().counts().of(PinHealth.MISPLACED) > 0, timer.instant());
     Map<SweepId, SweepRecord> all = queue.all();
-    if (queue.mergeJoined(all)) {
+    if (coordinating && queue.mergeJoined(all)) {
       all = queue.all();
     }
     FleetState state = fleet.state();
     transfers.refresh(state);
-    List<Map.Entry<SweepId, SweepRecord>> ready = select(all, state);
+    parts.merge(all, state);
+    List<Map.Entry<SweepParts.Id, SweepRecord>> ready = select(all, state);
+    publish(all, state);
     context.pins().refresh(state);
-    boolean rebalancing = rebalancer.isDue(state);
+    boolean rebalancing = rebalancer.isDue(state) && coordinating;
+    if (!coordinating) {
+      rebalancer.discardMemory();
+    }
+    if (ranges.held(Duty.HOUSEKEEPING).isEmpty()) {
+      context.pins().cancelVisits();
+    }
     if (ready.isEmpty() && !rebalancing && !context.pins().hasWork()) {
       return Step.IDLE;
     }
-    Lease.Claim claim = lease.claim();
-    if (claim != Lease.Claim.KEPT) {
-      discardMemory();
-    }
-    if (claim == Lease.Claim.DENIED) {
-      context.pins().cancelVisits();
-      return Step.IDLE;
-    }
     boolean skipScans = rebalancing && rebalanceSteps > 0;
-    repairing =
-        ready.stream().anyMatch(each -> rank(each) == 0 && each.getValue().result() == null);
     Step swept = sweep(ready, skipScans);
+
     Step balanced = rebalancing ? rebalancer.step(fleet.state(), repairing) : Step.IDLE;
     rebalanceSteps = balanced == Step.COPIED ? (rebalanceSteps + 1) % REBALANCE_STEPS_PER_PAGE : 0;
     return Collections.max(List.of(swept, balanced, skipScans ? Step.SCANNED : Step.IDLE));
@@ -255,70 +273,111 @@ public final class Reconciler {
 
   private void discardMemory() {
     List.copyOf(running.keySet()).forEach(this::unload);
+    parts.clear();
     transfers.clear();
     rebalancer.discardMemory();
   }
 
-  private void unload(SweepId id) {
+  private void unload(SweepParts.Id id) {
     Sweep sweep = running.remove(id);
     if (sweep != null) {
       context.pins().drop(sweep);
     }
   }
 
-  /// Returns the sweeps that have work, in order, and publishes the totals.
-  private List<Map.Entry<SweepId, SweepRecord>> select(
+  /// Returns this server's parts that have work, in order.
+  private List<Map.Entry<SweepParts.Id, SweepRecord>> select(
       Map<SweepId, SweepRecord> all, FleetState state) {
-    for (Sweep sweep : List.copyOf(running.values())) {
-      SweepRecord stored = all.get(sweep.id);
-      if (stored == null || !stored.run().equals(sweep.run())) {
-        unload(sweep.id);
-      }
-    }
-    all.replaceAll(this::lowerExposure);
-    List<Map.Entry<SweepId, SweepRecord>> ready =
-        all.entrySet().stream()
-            .filter(each -> isReady(each.getKey(), each.getValue(), state))
+    Map<SweepParts.Id, SweepRecord> own = parts.own(all);
+    Map.copyOf(running)
+        .forEach((id, sweep) -> {
+          if (!sweep.isAt(own.get(id))) {
+            unload(id);
+          }
+        });
+    own.replaceAll(this::lowerExposure);
+    own.forEach(
+        (id, record) -> all.compute(id.sweep(), (_, merged) -> id.isWhole() ? record : merged));
+    List<Map.Entry<SweepParts.Id, SweepRecord>> ready =
+        own.entrySet().stream()
+            .filter(each ->
+                isReady(
+                    each.getKey(),
+                    each.getValue(),
+                    Objects.requireNonNull(all.get(each.getKey().sweep())),
+                    state))
             .sorted(
-                Comparator.comparingInt(Reconciler::rank)
+                Comparator.comparingInt(
+                        (Map.Entry<SweepParts.Id, SweepRecord> each) -> rank(each.getKey().sweep()))
                     .thenComparingInt(
                         each -> Math.max(Urgency.LAST_REPLICA, each.getValue().level())))
-            .toList();
-    Map<String, SweepRecord.Blocked> sums = new HashMap<>();
-    all.values()
-        .forEach(record -> record.obstacles().forEach(each -> SweepRecord.Blocked.add(sums, each)));
-    obstacles = SweepRecord.Blocked.list(sums);
-    pending = ready.size();
-    drains =
-        all.entrySet().stream()
-            .filter(each -> each.getKey().isDrain() && state.isDraining(each.getKey().target()))
-            .map(each -> modes.drain(each.getKey().target(), each.getValue(), state))
             .toList();
     confirming = ready.stream().anyMatch(each -> each.getValue().level() == Urgency.CONFIRMATION);
     return ready;
   }
 
+  /// Computes the totals of all servers.
+  private void publish(Map<SweepId, SweepRecord> all, FleetState state) {
+    Map<String, SweepRecord.Blocked> sums = new HashMap<>();
+    all.values()
+        .forEach(record -> record.obstacles().forEach(each -> SweepRecord.Blocked.add(sums, each)));
+    obstacles = SweepRecord.Blocked.list(sums);
+    pending =
+        (int)
+            all.entrySet().stream()
+                .filter(each -> isReady(each.getKey(), each.getValue(), state))
+                .count();
+    repairing =
+        all.entrySet().stream()
+            .anyMatch(each -> rank(each.getKey()) == 0 && each.getValue().result() == null);
+    drains =
+        all.entrySet().stream()
+            .filter(each -> each.getKey().isDrain() && state.isDraining(each.getKey().target()))
+            .map(each -> modes.drain(each.getKey().target(), each.getValue(), state))
+            .toList();
+  }
+
   /// Records the unpins of a parked drain, which would otherwise hide later changes of its pins.
-  private SweepRecord lowerExposure(SweepId id, SweepRecord record) {
+  private SweepRecord lowerExposure(SweepParts.Id id, SweepRecord record) {
     SweepRecord.Pass result = record.result();
-    if (!id.isDrain() || !record.parked() || result == null) {
+    if (!id.sweep().isDrain() || !record.parked() || result == null) {
       return record;
     }
-    Exposure now = modes.exposure(id.target());
-    if (!now.isWithin(result.exposure()) || now.equals(result.exposure())) {
+    Exposure now = modes.exposure(id.sweep().target());
+    if (!now.isWithin(result.exposure())
+        || now.equals(result.exposure())
+        || (!id.isWhole() && now.held() != result.held())) {
       return record;
     }
     SweepRecord lowered = record.withResult(result.with(now));
-    queue.save(id, lowered);
+    if (!parts.save(id, record, lowered)) {
+      return record;
+    }
+    Optional.ofNullable(running.get(id)).ifPresent(sweep -> sweep.adopt(lowered));
     return lowered;
   }
 
   /// Repairs and drains wait neither for routine visits nor for a scan of all pins.
-  private static int rank(Map.Entry<SweepId, SweepRecord> sweep) {
-    if (sweep.getKey().isScan()) {
+  private static int rank(SweepId id) {
+    if (id.isScan()) {
       return 2;
     }
-    return sweep.getKey().isUrgent() ? 0 : 1;
+    return id.isUrgent() ? 0 : 1;
+  }
+
+  /// The progress of other ranges outdates the result of a drain's part. It is therefore repeated
+  /// only when all parts have had a result.
+  private boolean isReady(
+      SweepParts.Id id, SweepRecord part, SweepRecord merged, FleetState state) {
+    SweepRecord.Pass result = part.result();
+    if (id.isWhole() || !id.sweep().isDrain() || result == null || !part.parked()) {
+      return isReady(id.sweep(), part, state);
+    }
+    if (merged.result() == null && result.blocked().isEmpty()) {
+      return result.fleet() != state.fingerprint();
+    }
+    return isReady(id.sweep(), part, state)
+        || result.held() != modes.exposure(id.sweep().target()).held();
   }
 
   private boolean isReady(SweepId id, SweepRecord record, FleetState state) {
@@ -347,16 +406,15 @@ public final class Reconciler {
   }
 
   /// Selects one page, and visits the queue. A routine sweep selects only while the queue is idle.
-  private Step sweep(List<Map.Entry<SweepId, SweepRecord>> ready, boolean skipScans) {
+  private Step sweep(List<Map.Entry<SweepParts.Id, SweepRecord>> ready, boolean skipScans) {
     ready.stream().skip(SELECTING_MAX).map(Map.Entry::getKey).forEach(this::unload);
-    Map<Boolean, List<SweepId>> byUrgency =
+    Map<Boolean, List<Map.Entry<SweepParts.Id, SweepRecord>>> byUrgency =
         ready.stream()
             .limit(SELECTING_MAX)
-            .filter(each -> !skipScans || rank(each) < 2 || each.getKey().isUrgent())
-            .collect(
-                Collectors.partitioningBy(
-                    each -> rank(each) == 0,
-                    Collectors.mapping(Map.Entry::getKey, Collectors.toList())));
+            .filter(each ->
+                !skipScans || rank(each.getKey().sweep()) < 2 || each.getKey().sweep().isUrgent())
+            .collect(Collectors.partitioningBy(each -> rank(each.getKey().sweep()) == 0));
+
     boolean selected = selectPage(byUrgency.getOrDefault(true, List.of()));
     Step step = visitor.step(fleet.state());
     if (!selected && step == Step.IDLE && selectPage(byUrgency.getOrDefault(false, List.of()))) {
@@ -370,26 +428,25 @@ public final class Reconciler {
       return step;
     }
     return ready.stream()
-            .anyMatch(each -> each.getKey().isUrgent() && each.getValue().result() == null)
+            .anyMatch(each -> each.getKey().sweep().isUrgent() && each.getValue().result() == null)
         ? Step.BUSY
         : Step.SCANNED;
   }
 
   /// Continues the first sweep that does not have to wait, and returns whether there was one.
-  private boolean selectPage(List<SweepId> ids) {
-    return ids.stream()
-        .anyMatch(id -> PeriodicTask.attempt("the sweep " + id.stored(), () -> selectPage(id)));
+  private boolean selectPage(List<Map.Entry<SweepParts.Id, SweepRecord>> ready) {
+    return ready.stream()
+        .anyMatch(each ->
+            PeriodicTask.attempt(
+                "the sweep " + each.getKey().sweep().stored(),
+                () -> selectPage(each.getKey(), each.getValue())));
   }
 
-  private boolean selectPage(SweepId id) {
+  private boolean selectPage(SweepParts.Id id, SweepRecord stored) {
     Sweep sweep = running.get(id);
     if (sweep == null) {
       // Another server may have started the sweep for a change that this one has not read yet.
       fleet.refresh();
-      SweepRecord stored = queue.get(id);
-      if (stored == null) {
-        return false;
-      }
       sweep = new Sweep(id, stored, context);
       running.put(id, sweep);
     }

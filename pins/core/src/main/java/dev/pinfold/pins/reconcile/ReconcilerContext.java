@@ -14,7 +14,7 @@ record ReconcilerContext(
     PinWriter writer,
     Arrivals arrivals,
     Fleet fleet,
-    SweepQueue sweeps,
+    SweepParts parts,
     PinQueue pins,
     Transfers transfers,
     ModeChanges modes,

@@ -12,6 +12,7 @@ import dev.pinfold.pins.reconcile.PinQueue.Entry;
 import dev.pinfold.pins.reconcile.SweepRecord.Blocked;
 import dev.pinfold.pins.reconcile.SweepRecord.Pass;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -20,7 +21,8 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// A running sweep. It selects pins for the [PinQueue], and ends when none of them is left there.
+/// A running [part][SweepParts] of a sweep. It selects pins for the [PinQueue], and ends when none
+/// of them is left there.
 ///
 /// If the queue is full, the sweep waits only for the pins up to its *level* of [Urgency]. It skips
 /// the others, so that the most urgent pins are found first, and makes another pass for them.
@@ -29,6 +31,7 @@ import org.jspecify.annotations.Nullable;
 final class Sweep {
 
   final SweepId id;
+  private final SweepParts.Id part;
 
   private final ReconcilerContext context;
   private final Walk<Pin> walk;
@@ -55,12 +58,17 @@ final class Sweep {
   private boolean changed;
 
   /// Continues a sweep at its stored position.
-  Sweep(SweepId id, SweepRecord stored, ReconcilerContext context) {
-    this.id = id;
+  Sweep(SweepParts.Id part, SweepRecord stored, ReconcilerContext context) {
+    this.id = part.sweep();
+    this.part = part;
     this.stored = stored;
     this.context = context;
     this.walk =
-        new Walk<>(context.store(), id.listing(context, stored.cids()), Walk.PAGE, context.clock())
+        new Walk<>(
+                context.store(),
+                id.listing(context, part.range(), stored.cids()),
+                Walk.PAGE,
+                context.clock())
             .pacedBy(context.pacer());
     Pass pass = stored.pass();
     if (pass == null || stored.parked() || walk.resume(stored.position()).position().isEmpty()) {
@@ -89,8 +97,14 @@ final class Sweep {
     walk.restart();
   }
 
-  String run() {
-    return stored.run();
+  /// Returns whether a record is the one that this sweep has last read or written.
+  boolean isAt(@Nullable SweepRecord record) {
+    return stored.equals(record);
+  }
+
+  /// Records a lower exposure in the result of a parked drain.
+  void adopt(SweepRecord lowered) {
+    stored = lowered;
   }
 
   int level() {
@@ -203,25 +217,26 @@ final class Sweep {
     if (again) {
       startPass(postponed, state);
     } else if (complete && blocked.isEmpty() && !isDraining(state)) {
-      context.sweeps().finish(id, stored.run());
-      changed = false;
+      changed = !context.parts().save(part, stored, null);
       return true;
     } else if (walk.isDone()) {
       level = Math.max(level, waiting);
     }
-    save(complete && !again ? result(blocked, state) : null);
-    changed = false;
+    changed = !save(complete && !again ? result(blocked, state) : null);
     return again;
   }
 
   private Pass result(Map<String, Blocked> blocked, FleetState state) {
     int judged = id.isDrain() || !skipped.isEmpty() ? fleet : state.fingerprint();
-    return new Pass(judged, keepers, 0, 0, visited, state.now(), blocked)
+    return new Pass(
+            judged, keepers, 0, 0, visited, state.now().truncatedTo(ChronoUnit.MILLIS), blocked)
         .with(id.isDrain() ? context.modes().exposure(id.target()) : Exposure.NONE);
   }
 
+  /// Stores the progress, and returns false if that has to be repeated.
+  ///
   /// @param result null unless the sweep is parked now
-  private void save(@Nullable Pass result) {
+  private boolean save(@Nullable Pass result) {
     // A successor has none of the entries, and needs another pass to find them.
     int lost = open.isEmpty() ? postponed : postponed == 0 ? level : Math.min(level, postponed);
     SweepRecord next =
@@ -234,11 +249,12 @@ final class Sweep {
             result != null,
             new Pass(fleet, keepers, 0, 0, visited, Instant.EPOCH, Map.copyOf(skipped)),
             result == null ? stored.result() : result);
-    if (!next.equals(stored)) {
-      context.sweeps().save(id, next);
-      stored = next;
+    if (!next.equals(stored) && !context.parts().save(part, stored, next)) {
+      return false;
     }
+    stored = next;
     parked |= result != null;
     blockedEntries = open.size();
+    return true;
   }
 }

@@ -3,10 +3,10 @@ package dev.pinfold.pins.reconcile;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinRequest;
+import dev.pinfold.pins.KeyRange;
 import dev.pinfold.pins.PinBatches;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.RequestQuery;
-import dev.pinfold.pins.background.KeyRange;
 import dev.pinfold.pins.background.Listing;
 import dev.pinfold.pins.health.PinHealth;
 import java.util.List;
@@ -98,6 +98,11 @@ record SweepId(Reason reason, String subject) {
     };
   }
 
+  /// Returns whether the pins of one range can be listed without reading the others.
+  boolean isDivisible() {
+    return !isListed() && !subject.startsWith(OWNER);
+  }
+
   /// Returns whether the sweep is known to have pins to change.
   boolean isUrgent() {
     return switch (reason) {
@@ -110,7 +115,7 @@ record SweepId(Reason reason, String subject) {
   /// Returns the selector: a list, an owner, a peer or all pins.
   ///
   /// @param cids see [SweepRecord#cids]
-  Listing<Pin> listing(ReconcilerContext context, String cids) {
+  Listing<Pin> listing(ReconcilerContext context, KeyRange range, String cids) {
     PinStore store = context.store();
     Listing<Cid> listed;
     if (isListed()) {
@@ -118,16 +123,15 @@ record SweepId(Reason reason, String subject) {
           Stream.of(cids.split(" ", -1)).filter(cid -> !cid.isEmpty()).map(Cid::parse).toList();
       listed = (_, _) -> new Listing.Page<>(all, null);
     } else if (equals(MISPLACED)) {
-      listed = context.health().listing(PinHealth.MISPLACED);
+      listed = context.health().listing(PinHealth.MISPLACED, range);
     } else if (subject.startsWith(OWNER)) {
       listed =
-          Listing.requests(store, KeyRange.ALL, RequestQuery.of(Integer.parseInt(target())))
+          Listing.requests(store, RequestQuery.of(Integer.parseInt(target())))
               .map(requests -> requests.stream().map(PinRequest::cid).distinct().toList());
     } else if (isScan()) {
-      return Listing.pins(store, KeyRange.ALL)
-          .map(pins -> pins.stream().map(Pin::abridged).toList());
+      return Listing.pins(store, range).map(pins -> pins.stream().map(Pin::abridged).toList());
     } else {
-      return Listing.placed(store, KeyRange.ALL, target());
+      return Listing.placed(store, range, target());
     }
     return listed.map(page -> PinBatches.existing(store, page));
   }

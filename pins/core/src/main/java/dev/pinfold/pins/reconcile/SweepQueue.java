@@ -9,6 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /// The sweeps in the registry. Any server can add one. Thread-safe.
@@ -43,7 +44,7 @@ final class SweepQueue {
 
   /// @param cids see [SweepRecord#cids]
   void begin(SweepId id, String cids) {
-    SWEEPS.put(registry, id.stored(), SweepRecord.start(cids));
+    SWEEPS.put(registry, id.stored(), SweepRecord.start(UUID.randomUUID().toString(), cids));
   }
 
   /// Starts a sweep now, and restarts it once all servers know its cause. Until then, they can
@@ -76,17 +77,19 @@ final class SweepQueue {
     return all;
   }
 
-  void save(SweepId id, SweepRecord record) {
-    replace(id, record.run(), record);
-  }
-
-  void finish(SweepId id, String run) {
-    replace(id, run, null);
-  }
-
-  /// A sweep that was restarted meanwhile keeps its new position.
-  private void replace(SweepId id, String run, @Nullable SweepRecord next) {
-    SWEEPS.replaceIf(registry, id.stored(), stored -> stored.run().equals(run), next);
+  /// Replaces a record, or removes it if `next` is null. Returns false if the sweep was restarted
+  /// or continued by another server meanwhile.
+  boolean replace(SweepId id, SweepRecord expected, @Nullable SweepRecord next) {
+    AtomicBoolean replaced = new AtomicBoolean();
+    SWEEPS.replaceIf(
+        registry,
+        id.stored(),
+        stored -> {
+          replaced.set(stored.equals(expected));
+          return replaced.get();
+        },
+        next);
+    return replaced.get();
   }
 
   /// Replaces the sweeps of several new peers by one, and returns whether it did. A running merged

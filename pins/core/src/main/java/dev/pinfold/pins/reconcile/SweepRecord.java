@@ -4,9 +4,11 @@ import com.fasterxml.jackson.annotation.JsonAnyGetter;
 import com.fasterxml.jackson.annotation.JsonAnySetter;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.UUID;
+import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The stored progress of a sweep.
@@ -52,6 +54,21 @@ record SweepRecord(
       return new Pass(fleet, keepers, exposure.held(), exposure.leaving(), visited, ended, blocked);
     }
 
+    /// Combines the passes of two ranges. A drain can be safe only if both saw the same replicas on
+    /// its peer, because the progress of one range would hide a change in the other.
+    private Pass merge(Pass other) {
+      Map<String, Blocked> sums = new TreeMap<>(blocked);
+      Blocked.list(other.blocked).forEach(obstacle -> Blocked.add(sums, obstacle));
+      return new Pass(
+          fleet == other.fleet ? fleet : 0,
+          keepers == other.keepers && held == other.held ? keepers : 0,
+          Math.min(held, other.held),
+          Math.min(leaving, other.leaving),
+          Math.max(visited, other.visited),
+          Collections.min(List.of(ended, other.ended)),
+          sums);
+    }
+
     boolean has(Obstacle.Reason reason) {
       return blocked.containsKey(reason.word());
     }
@@ -79,8 +96,29 @@ record SweepRecord(
     }
   }
 
-  static SweepRecord start(String cids) {
-    return new SweepRecord(UUID.randomUUID().toString(), cids, "", 0, 0, false, null, null);
+  static SweepRecord start(String run, String cids) {
+    return new SweepRecord(run, cids, "", 0, 0, false, null, null);
+  }
+
+  /// Combines the unfinished [parts][SweepParts] of one run. It has a result once all of them do.
+  static SweepRecord merge(List<SweepRecord> parts) {
+    List<Pass> findings =
+        parts.stream().flatMap(part -> Stream.ofNullable(part.findings())).toList();
+    Pass sum = findings.stream().reduce(Pass::merge).orElse(null);
+    boolean complete = parts.stream().allMatch(part -> part.result != null);
+    return new SweepRecord(
+        parts.getFirst().run,
+        "",
+        "",
+        parts.stream().mapToInt(SweepRecord::level).min().orElseThrow(),
+        0,
+        parts.stream().allMatch(SweepRecord::parked),
+        complete || sum == null ? null : new Pass(0, 0, 0, 0, 0, Instant.EPOCH, sum.blocked),
+        complete ? sum : null);
+  }
+
+  private @Nullable Pass findings() {
+    return result == null ? pass : result;
   }
 
   SweepRecord withResult(Pass next) {
@@ -89,7 +127,7 @@ record SweepRecord(
 
   /// Returns the obstacles of the last complete pass, or else those found so far.
   List<Obstacle> obstacles() {
-    Pass known = result == null ? pass : result;
+    Pass known = findings();
     return known == null ? List.of() : Blocked.list(known.blocked());
   }
 }

@@ -5,14 +5,17 @@ import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinIntent;
 import dev.pinfold.model.Placement;
 import dev.pinfold.model.PlacementStatus;
+import dev.pinfold.pins.KeyRange;
 import dev.pinfold.pins.PinBatches;
 import dev.pinfold.pins.PinStore;
+import dev.pinfold.pins.background.Duty;
+import dev.pinfold.pins.background.Ranges;
+import dev.pinfold.pins.reconcile.TransferShares.Share;
 import dev.pinfold.pins.rules.PlacementRules;
 import dev.pinfold.pins.work.WorkGroup;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.HashMap;
@@ -34,6 +37,9 @@ import org.jspecify.annotations.Nullable;
 /// The placements in the store are the truth. Reports to this server end a copy at once, and
 /// [#refresh] finds the other changes.
 ///
+/// Each server counts the copies that it has started, within its [share][TransferShares] of each
+/// window.
+///
 /// Only [#reported] and the totals are thread-safe.
 final class Transfers {
 
@@ -45,6 +51,10 @@ final class Transfers {
 
   private static final Duration POLL = Duration.ofMillis(900);
   private static final Duration REREAD = Duration.ofSeconds(10);
+
+  /// A server keeps its place in a window for this long after it was denied a share.
+  private static final Duration WAITING = Duration.ofSeconds(10);
+
   private static final int ADOPTED_MAX = 1_000;
 
   private record Key(String peer, Cid cid) {}
@@ -57,10 +67,31 @@ final class Transfers {
     private Instant progressed = Instant.EPOCH;
     private Instant reread = Instant.EPOCH;
     private Map<PlacementStatus, Long> counts = Map.of();
+    private final String id;
+
+    /// The size of the window relative to the limits.
+    private final int factor;
+
+    /// Null unless the window is shared with other servers.
+    private @Nullable Share share;
+
+    /// When the share last proved too small for a copy.
+    private Instant denied = Instant.MIN;
+
+    Window(String id, int factor) {
+      this.id = id;
+      this.factor = factor;
+    }
+
+    Share used() {
+      return new Share(copies.size(), bytes);
+    }
   }
 
   private final PinStore store;
   private final Fleet fleet;
+  private final Ranges ranges;
+  private final TransferShares shares;
   private final InstantSource timer;
   private final Map<Key, Transfer> running = new ConcurrentHashMap<>();
   private final Set<Key> reported = ConcurrentHashMap.newKeySet();
@@ -71,9 +102,14 @@ final class Transfers {
   private final Map<String, Window> searching = new HashMap<>();
 
   private Instant polled = Instant.EPOCH;
-  private boolean adopted;
 
-  Transfers(PinStore store, Fleet fleet, InstantSource timer) {
+  /// The ranges whose copies in flight are counted.
+  private List<KeyRange> adopted = List.of();
+
+  Transfers(
+      PinStore store, Fleet fleet, Ranges ranges, TransferShares shares, InstantSource timer) {
+    this.ranges = ranges;
+    this.shares = shares;
     this.timer = timer;
     this.store = store;
     this.fleet = fleet;
@@ -87,8 +123,8 @@ final class Transfers {
     return running.size();
   }
 
-  long bytes() {
-    return running.values().stream().mapToLong(Transfer::bytes).sum();
+  Share total() {
+    return new Share(count(), running.values().stream().mapToLong(Transfer::bytes).sum());
   }
 
   Set<Cid> cids() {
@@ -103,12 +139,17 @@ final class Transfers {
 
   void clear() {
     Stream.of(running, incoming, outgoing, searching).forEach(Map::clear);
-    adopted = false;
+    adopted = List.of();
   }
 
-  /// Counts the copies that a previous server has started. Only the first call reads the store.
+  /// Counts the copies that the previous holders of this server's ranges have started. It reads the
+  /// store only after a range was acquired.
   void adopt(FleetState state) {
-    if (adopted) {
+    List<KeyRange> held = ranges.held(Duty.HOUSEKEEPING);
+    List<KeyRange> acquired =
+        held.stream().filter(range -> adopted.stream().noneMatch(range::overlaps)).toList();
+    if (acquired.isEmpty()) {
+      adopted = held;
       return;
     }
     Set<PlacementStatus> statuses = EnumSet.of(PlacementStatus.QUEUED, PlacementStatus.PINNING);
@@ -122,7 +163,8 @@ final class Transfers {
       do {
         PinStore.PinPage page = store.unsettled(peer.id(), statuses, ADOPTED_MAX, token);
         for (Pin pin : page.pins()) {
-          if (Planner.canMove(pin)
+          if (acquired.stream().anyMatch(range -> range.contains(store.keyOf(pin.cid())))
+              && Planner.canMove(pin)
               && isRunning(pin, peer.id(), state)
               && WorkGroup.isCopy(pin, Objects.requireNonNull(pin.placements().get(peer.id())))) {
             start(pin, peer.id(), state);
@@ -132,7 +174,7 @@ final class Transfers {
         token = page.next();
       } while (token != null && read < ADOPTED_MAX);
     }
-    adopted = true;
+    adopted = held;
   }
 
   /// Ends the copies that are no longer in flight.
@@ -146,8 +188,28 @@ final class Transfers {
       incoming.forEach((peer, window) -> poll(peer, window, state));
       searching.forEach((peer, window) -> poll(peer, window, state));
       Stream.of(incoming, outgoing, searching)
-          .forEach(windows -> windows.values().removeIf(window -> window.copies.isEmpty()));
+          .forEach(windows -> windows.values().removeIf(this::adjustShare));
     }
+  }
+
+  /// Gives up what other servers are entitled to, and returns whether the window is no longer
+  /// needed.
+  private boolean adjustShare(Window window) {
+    boolean unused = window.copies.isEmpty() && hasElapsed(WAITING, window.denied);
+    if (window.share != null && (unused || !shares.areNeeded())) {
+      shares.release(window.id);
+      window.share = null;
+    } else if (!window.copies.isEmpty() && shares.areNeeded()) {
+      window.share = shares.claim(window.id, limit(window), window.used(), Share.NONE);
+    }
+    return unused;
+  }
+
+  private Share limit(Window window) {
+    RepairLimits limits = fleet.limits();
+    return new Share(
+        (int) Math.min(Integer.MAX_VALUE / 2, (long) window.factor * limits.transfers()),
+        (long) Math.min(Long.MAX_VALUE / 2.0, (double) window.factor * (double) limits.bytes()));
   }
 
   private void poll(String peer, Window window, FleetState state) {
@@ -179,17 +241,60 @@ final class Transfers {
         && state.isLive(peer);
   }
 
-  /// Counts a copy for its target and for the least busy source.
+  /// Returns the windows of a copy: that of the least busy source, and that of its target.
+  private List<Window> windows(Pin pin, String target, FleetState state) {
+    Window source =
+        state.sources(pin).stream()
+            .map(peer ->
+                outgoing.computeIfAbsent(peer, _ -> new Window("from " + peer, SOURCE_FACTOR)))
+            .min(Comparator.comparing(this::isDenied).thenComparingDouble(this::fill))
+            .orElse(null);
+    return source == null
+        ? List.of(searching.computeIfAbsent(target, _ -> new Window("search " + target, 1)))
+        : List.of(source, incoming.computeIfAbsent(target, _ -> new Window("to " + target, 1)));
+  }
+
+  /// Counts the copies of a pin, unless the other servers have left no room for one of them.
+  boolean tryStart(Pin pin, List<String> targets, FleetState state) {
+    if (shares.areNeeded()
+        && !targets.stream()
+            .flatMap(target -> windows(pin, target, state).stream())
+            .allMatch(window -> reserve(window, pin))) {
+      return false;
+    }
+    targets.forEach(target -> start(pin, target, state));
+    return true;
+  }
+
+  private boolean reserve(Window window, Pin pin) {
+    Share needed = window.used().plus(new Share(1, pin.size()));
+    if (!isDenied(window) && (window.share == null || !window.share.covers(needed))) {
+      window.share =
+          shares.claim(
+              window.id,
+              limit(window),
+              window.used(),
+              window.copies.isEmpty() ? needed : Share.NONE);
+      if (!window.share.covers(needed)) {
+        if (window.copies.isEmpty() && hasElapsed(WAITING, window.denied)) {
+          window.progressed = timer.instant();
+        }
+        window.denied = timer.instant();
+      }
+    }
+    return !isDenied(window);
+  }
+
+  private boolean isDenied(Window window) {
+    return !hasElapsed(POLL, window.denied);
+  }
+
+  /// Counts a copy.
   void start(Pin pin, String target, FleetState state) {
     Key key = new Key(target, pin.cid());
     end(key);
-    List<Window> windows = new ArrayList<>();
-    state.sources(pin).stream()
-        .map(source -> outgoing.computeIfAbsent(source, _ -> new Window()))
-        .min(Comparator.<Window>comparingDouble(this::fill))
-        .ifPresent(windows::add);
-    windows.add(
-        (windows.isEmpty() ? searching : incoming).computeIfAbsent(target, _ -> new Window()));
+    List<Window> windows = windows(pin, target, state);
+
     for (Window window : windows) {
       if (window.copies.isEmpty()) {
         window.progressed = timer.instant();
@@ -243,8 +348,7 @@ final class Transfers {
     double share = urgent ? 1 : 0.5;
     List<String> sources = state.sources(pin);
     if (!sources.isEmpty()
-        && sources.stream()
-            .allMatch(peer -> isFull(outgoing.get(peer), pin, SOURCE_FACTOR * share, condition))) {
+        && sources.stream().allMatch(peer -> isFull(outgoing.get(peer), pin, share, condition))) {
       return _ -> true;
     }
     Map<String, Window> windows = sources.isEmpty() ? searching : incoming;
@@ -253,11 +357,14 @@ final class Transfers {
 
   private boolean isFull(
       @Nullable Window window, Pin pin, double share, Predicate<Window> condition) {
-    RepairLimits limits = fleet.limits();
-    return window != null
-        && !window.copies.isEmpty()
-        && (window.copies.size() >= share * limits.transfers()
-            || (double) window.bytes + (double) pin.size() > share * (double) limits.bytes())
-        && condition.test(window);
+    if (window == null) {
+      return false;
+    }
+    Share limit = Objects.requireNonNullElseGet(window.share, () -> limit(window));
+    boolean full =
+        !window.copies.isEmpty()
+            && (window.copies.size() >= share * limit.copies()
+                || (double) window.bytes + (double) pin.size() > share * (double) limit.bytes());
+    return (full || isDenied(window)) && condition.test(window);
   }
 }

@@ -1,5 +1,6 @@
 package dev.pinfold.pins.records;
 
+import dev.pinfold.pins.KeyRange;
 import dev.pinfold.pins.Registry;
 import java.util.SortedMap;
 import java.util.function.BiConsumer;
@@ -77,6 +78,7 @@ public enum RecordKind {
   CONTENT_EXPORTS(
       "content-exports",
       Transfer.omitted("Agents register again, and an unfinished export is repeated.")),
+  /// Only release 1.0.0 uses it.
   CONTENT_PLANNER(
       "content-planner",
       Transfer.omitted(
@@ -86,6 +88,17 @@ public enum RecordKind {
   WEBHOOK_LEASE("webhook-lease", Transfer.omitted("A server of the new store acquires the lease.")),
   RECONCILER_LEASE(
       "reconciler-lease", Transfer.omitted("A server of the new store acquires the lease.")),
+  SERVERS("servers", Transfer.omitted("The servers of the new store divide its ranges again.")),
+  SWEEP_PARTS(
+      "sweep-parts", Transfer.omitted("A sweep starts again in the ranges of the new store.")),
+  TRANSFER_SHARES("transfer-shares", Transfer.omitted("They belong to running servers.")),
+  HEALTH_LISTS("health-lists", Transfer.omitted("Each range's holder publishes them again.")),
+  LEDGER_RANGES("ledger-ranges", Transfer.omitted("Closing a day again has no further effect.")),
+  RESTORE_SHARES(
+      "restore-shares", Transfer.omitted("They last only until a restore has finished.")),
+  CHECK_TOTALS(
+      "check-totals", Transfer.omitted("They describe the counts of this particular store.")),
+
   LOST("lost", Transfer.omitted("Without the mark, the sweep for a lost peer is repeated.")),
 
   /// Marks that the pins follow the rules of this version.
@@ -120,7 +133,9 @@ public enum RecordKind {
       "feed-positions",
       Transfer.omitted("They are positions in the change feed of this particular store.")),
   RECORD_INDEX("record-index", Transfer.omitted("One scan of the indexed records rebuilds it.")),
+  /// The index of release 1.0.0, which is only deleted.
   TIER_DUE("tier-due", Transfer.omitted("One scan of the pins rebuilds the index.")),
+  TIER_REMINDERS("tier-reminders", Transfer.omitted("One scan of the pins rebuilds the index.")),
   TIER_PROGRESS(
       "tier-progress", Transfer.omitted("It describes the index of this particular store.")),
   TRACKED_NAME_COUNT(
@@ -168,6 +183,24 @@ public enum RecordKind {
     return transfer.omission() == null;
   }
 
+  /// Returns whether the kind grows with the pins or with time. A store may then spread its records
+  /// without an order, so they can be [scanned][Registry#scan] but not listed.
+  public boolean isScattered() {
+    return switch (this) {
+      case CONTENT_INDEX,
+          CONTENT_MANIFESTS,
+          EGRESS,
+          HEALTH_LISTS,
+          PIN_ACCESS,
+          TIER_REMINDERS,
+          USAGE,
+          WEBHOOK_MESSAGES,
+          WEBHOOK_QUEUES ->
+          true;
+      default -> false;
+    };
+  }
+
   /// Returns why the records need not be copied, or null if they are exported.
   public @Nullable String omission() {
     return transfer.omission();
@@ -177,15 +210,16 @@ public enum RecordKind {
   /// again. They are not copied, so they describe none of the changes since.
   public static void clearOmitted(Registry registry) {
     for (RecordKind kind : values()) {
-      String after = "";
-      while (!kind.isExported() && kind != MOVES) {
-        SortedMap<String, byte[]> page = kind.list(registry, after, Registry.PAGE);
-        if (page.isEmpty()) {
-          break;
-        }
-        ConcurrentWrites.runAll(
-            page.keySet().stream().<Runnable>map(id -> () -> kind.remove(registry, id)).toList());
-        after = page.lastKey();
+      if (!kind.isExported() && kind != MOVES) {
+        String token = null;
+        do {
+          Registry.Page page = kind.scan(registry, KeyRange.ALL, token);
+          ConcurrentWrites.runAll(
+              page.records().keySet().stream()
+                  .<Runnable>map(id -> () -> kind.remove(registry, id))
+                  .toList());
+          token = page.next();
+        } while (token != null);
       }
     }
   }
@@ -214,6 +248,16 @@ public enum RecordKind {
   /// See [Registry#list].
   public SortedMap<String, byte[]> list(Registry registry, String after, int max) {
     return registry.list(storedName, after, max);
+  }
+
+  /// See [Registry#scan].
+  public Registry.Page scan(Registry registry, KeyRange range, @Nullable String token) {
+    return registry.scan(storedName, range, token, Registry.PAGE);
+  }
+
+  /// Visits a range's share of the records.
+  public void forEach(Registry registry, KeyRange range, BiConsumer<String, byte[]> each) {
+    registry.forEach(storedName, range, each);
   }
 
   /// See [Registry#forEach].

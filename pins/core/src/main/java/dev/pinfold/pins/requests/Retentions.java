@@ -23,7 +23,6 @@ import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.RequestQuery;
 import dev.pinfold.pins.Submission;
 import dev.pinfold.pins.assessment.Assessment;
-import dev.pinfold.pins.background.KeyRange;
 import dev.pinfold.pins.background.Listing;
 import dev.pinfold.pins.background.Walk;
 import dev.pinfold.pins.names.NameRecords;
@@ -112,7 +111,7 @@ public final class Retentions {
     this.store = store;
     this.clock = clock;
     this.passes = new Interval(clock, PASS_INTERVAL);
-    this.pass = new Walk<>(store, Listing.requests(store, KeyRange.ALL, ALL), PAGE, clock);
+    this.pass = new Walk<>(store, Listing.requests(store, ALL), PAGE, clock);
     pass.end();
   }
 

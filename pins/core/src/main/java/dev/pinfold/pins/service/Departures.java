@@ -12,8 +12,8 @@ import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.RequestQuery;
 import dev.pinfold.pins.Submission;
-import dev.pinfold.pins.background.KeyRange;
 import dev.pinfold.pins.background.Listing;
+import dev.pinfold.pins.background.Ranges;
 import dev.pinfold.pins.background.Walk;
 import dev.pinfold.pins.classes.OwnerClasses;
 import dev.pinfold.pins.egress.OwnerGateways;
@@ -54,6 +54,7 @@ public final class Departures {
   private final ByteQuotas byteQuotas;
   private final Owners owners;
   private final Registry registry;
+  private final Ranges ranges;
   private final Clock clock;
   private final List<Consumer<Owner>> cleanups = new CopyOnWriteArrayList<>();
 
@@ -71,7 +72,9 @@ public final class Departures {
       ByteQuotas byteQuotas,
       Owners owners,
       Registry registry,
+      Ranges ranges,
       Clock clock) {
+    this.ranges = ranges;
     this.store = store;
     this.writer = writer;
     this.classes = classes;
@@ -131,7 +134,7 @@ public final class Departures {
   /// Begins to remove an owner whose requests become another's.
   ///
   /// @throws ProblemException `owner_not_found`, `invalid_owner`, `owner_leaving`,
-  ///     `owner_receives`, `owner_restricted`, `quota_exceeded`
+  ///   `owner_receives`, `owner_restricted`, `quota_exceeded`
   public synchronized Departure handOver(String name, String to) {
     Owner owner = owners.require(name);
     Owner heir = owners.require(to);
@@ -216,12 +219,13 @@ public final class Departures {
 
   // ---- the work
 
-  /// Processes one page of each owner, and returns whether more can follow at once.
+  /// Processes one page of each owner of this server, and returns whether more can follow at once.
   public synchronized boolean step() {
     if (!polls.take()) {
       return false;
     }
-    List<Departure> all = all();
+    List<Departure> all =
+        all().stream().filter(departure -> ranges.holds(departure.owner())).toList();
     walks.keySet().retainAll(all);
     boolean more = false;
     for (Departure departure : all) {
@@ -245,8 +249,7 @@ public final class Departures {
     RequestQuery query = RequestQuery.of(owner.number());
     Walk<PinRequest> walk =
         walks.computeIfAbsent(
-            departure,
-            _ -> new Walk<>(store, Listing.requests(store, KeyRange.ALL, query), PAGE, clock));
+            departure, _ -> new Walk<>(store, Listing.requests(store, query), PAGE, clock));
     if (walk.isDone() || walk.position().isEmpty()) {
       // Another server may have created requests since the first page.
       if (store.requests(query, 1, null).requests().isEmpty()) {
@@ -282,16 +285,10 @@ public final class Departures {
     String to = departure.to();
     if (to == null) {
       return requests.stream()
-          .map(
-              request ->
-                  Submission.of(
-                      new Command.Release(
-                          request.cid(),
-                          owner.number(),
-                          request.id(),
-                          writer.allocator(),
-                          null,
-                          null)))
+          .map(request ->
+              Submission.of(
+                  new Command.Release(
+                      request.cid(), owner.number(), request.id(), writer.allocator(), null, null)))
           .toList();
     }
     int heir = owners.require(to).number();

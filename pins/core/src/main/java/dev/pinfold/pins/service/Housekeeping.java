@@ -5,9 +5,13 @@ import dev.pinfold.base.PeriodicTask;
 import dev.pinfold.base.TaskRunner;
 import dev.pinfold.base.access.Actor;
 import dev.pinfold.model.PlacementStatus;
+import dev.pinfold.pins.KeyRange;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.Registry;
+import dev.pinfold.pins.background.Duty;
 import dev.pinfold.pins.background.IndexBackfill;
+import dev.pinfold.pins.background.PerRange;
+import dev.pinfold.pins.background.Ranges;
 import dev.pinfold.pins.classes.ClassChanges;
 import dev.pinfold.pins.classes.PolicyWatch;
 import dev.pinfold.pins.clock.ConfirmedClock;
@@ -20,7 +24,9 @@ import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 
 /// Lists the background tasks of a store that do short steps, and runs them in turn on one thread.
 public final class Housekeeping implements AutoCloseable {
@@ -41,11 +47,9 @@ public final class Housekeeping implements AutoCloseable {
   private final Services services;
   private final PinStore store;
   private final Peers peers;
+  private final Ranges ranges;
   private final Interval refreshes;
   private final TaskRunner runner;
-
-  /// All operations before this time have been deleted.
-  private Instant forgotten = Instant.EPOCH;
 
   /// The last peer whose queue was counted; empty to begin.
   private String counted = "";
@@ -54,6 +58,7 @@ public final class Housekeeping implements AutoCloseable {
     this.services = services;
     this.store = services.store();
     this.peers = services.peers();
+    this.ranges = services.ranges();
     Registry registry = services.registry();
     Clock clock = services.clock();
     ConfirmedClock confirmed = services.confirmedClock();
@@ -67,15 +72,16 @@ public final class Housekeeping implements AutoCloseable {
         new TaskRunner(
             "housekeeping",
             List.of(
+                task("ranges", ranges::step),
                 task(
                     "clock-jumps",
                     new ClockWatch(peers, work, sweeps, services.settings(), clock)::step),
-                task("audit-retention", () -> services.audit().forget(confirmed.now())),
-                task(
+                single("audit-retention", () -> services.audit().forget(confirmed.now())),
+                single(
                     "session-expiry",
                     () -> confirmed.isConfirmed() && services.sessions().forget()),
-                task("audit-index", new IndexBackfill(AuditLog.INDEX, store, registry)::step),
-                task("token-index", new IndexBackfill(Tokens.INDEX, store, registry)::step),
+                single("audit-index", new IndexBackfill(AuditLog.INDEX, store, registry)::step),
+                single("token-index", new IndexBackfill(Tokens.INDEX, store, registry)::step),
                 task("restore-mark", work.restoreMark()::step),
                 task("size-disputes", work.sizeDisputes()::step),
                 task("disk-space", work.space()::step),
@@ -86,6 +92,7 @@ public final class Housekeeping implements AutoCloseable {
                     new ClassChanges(
                             services.classes(),
                             registry,
+                            ranges,
                             store,
                             services.writer(),
                             peers::candidates,
@@ -102,19 +109,25 @@ public final class Housekeeping implements AutoCloseable {
                             sweeps::visitAll)
                         ::step),
                 task("class-alerts", services.classAlerts()::step),
-                task(
+                divided(
                     "tiers",
-                    new TierSchedule(services.tierChanges(), store, registry, clock)::step),
-                task("access-cleanup", new AccessCleanup(store, registry, clock)::step),
+                    range ->
+                        new TierSchedule(services.tierChanges(), store, registry, range, clock)
+                            ::step),
+                divided(
+                    "access-cleanup",
+                    range -> new AccessCleanup(store, registry, range, clock)::step),
                 task("metrics-history", services.history()::step),
                 task("pin-health", () -> services.health().step(services.pacer())),
                 task("confirmed-clock", confirmed::step),
-                task("request-expiry", () -> services.pins().expire(EXPIRE_MAX) == EXPIRE_MAX),
+                divided(
+                    "request-expiry",
+                    range -> () -> services.pins().expire(range, EXPIRE_MAX) == EXPIRE_MAX),
                 task("peer-states", this::checkPeers),
                 task("queue-lengths", this::countQueues),
                 task("retentions", services.retentions()::step),
                 reconciler,
-                task("operation-retention", this::deleteOldOperations)));
+                divided("operation-retention", this::operationRetention)));
   }
 
   /// @param step does a limited amount of work, and returns whether more is ready
@@ -123,6 +136,17 @@ public final class Housekeeping implements AutoCloseable {
         name,
         () -> Actor.SERVER.call(step::getAsBoolean) ? Duration.ZERO : untilNextRound(),
         ROUND);
+  }
+
+  /// Creates a task that one server of the store runs.
+  private PeriodicTask single(String name, BooleanSupplier step) {
+    return task(name, () -> ranges.holds(name) && step.getAsBoolean());
+  }
+
+  /// Creates a task that has one step for each range of this server.
+  private PeriodicTask divided(String name, Function<KeyRange, BooleanSupplier> steps) {
+    PerRange<BooleanSupplier> held = new PerRange<>(ranges, Duty.HOUSEKEEPING, steps);
+    return task(name, () -> held.step(BooleanSupplier::getAsBoolean));
   }
 
   /// All idle tasks run at the start of a round, so the thread wakes only once for them. A remote
@@ -155,19 +179,25 @@ public final class Housekeeping implements AutoCloseable {
     return false;
   }
 
-  private boolean deleteOldOperations() {
-    Instant now = services.confirmedClock().now();
-    if (now == null) {
-      return false;
-    }
-    Instant before = now.minus(services.settings().operationsKept());
-    Duration interval = store.idlePollInterval().multipliedBy(FORGET_INTERVALS);
-    if (Duration.between(forgotten, before).abs().compareTo(interval) < 0) {
-      return false;
-    }
-    boolean more = store.forget(before, FORGET_MAX) == FORGET_MAX;
-    forgotten = more ? forgotten : before;
-    return more;
+  private BooleanSupplier operationRetention(KeyRange range) {
+    // All operations before this time have been deleted.
+    AtomicReference<Instant> forgotten = new AtomicReference<>(Instant.EPOCH);
+    return () -> {
+      Instant now = services.confirmedClock().now();
+      if (now == null) {
+        return false;
+      }
+      Instant before = now.minus(services.settings().operationsKept());
+      Duration interval = store.idlePollInterval().multipliedBy(FORGET_INTERVALS);
+      if (Duration.between(forgotten.get(), before).abs().compareTo(interval) < 0) {
+        return false;
+      }
+      boolean more = store.forget(range, before, FORGET_MAX) == FORGET_MAX;
+      if (!more) {
+        forgotten.set(before);
+      }
+      return more;
+    };
   }
 
   /// Counts the queues of the next peers, for allocations.

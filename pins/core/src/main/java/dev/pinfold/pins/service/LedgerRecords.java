@@ -2,6 +2,7 @@ package dev.pinfold.pins.service;
 
 import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import dev.pinfold.pins.KeyRange;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.classes.ClassRecords;
@@ -17,6 +18,7 @@ import java.time.LocalDate;
 import java.time.YearMonth;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -48,19 +50,33 @@ public final class LedgerRecords {
   ///
   /// @param generation the number of times that days were reopened
   /// @param reopened the time of the last reopening, or null
-  record State(Progress progress, LedgerClock clock, int generation, @Nullable Instant reopened) {
+  /// @param closingThrough the last open day that may be recorded for some owners, or null
+  record State(
+      Progress progress,
+      LedgerClock clock,
+      int generation,
+      @Nullable Instant reopened,
+      @Nullable LocalDate closingThrough) {
     State with(LedgerClock changed) {
-      return new State(progress, changed, generation, reopened);
+      return new State(progress, changed, generation, reopened, closingThrough);
+    }
+
+    /// Returns whether a day may be recorded for some owners.
+    boolean isRecorded(LocalDate day) {
+      return day.isBefore(progress.firstOpen())
+          || (closingThrough != null && !day.isAfter(closingThrough));
     }
 
     /// Accepts an earlier time, and reopens its day and all later ones.
     State returnTo(Instant now) {
       LocalDate today = UsageChange.dayOf(now);
-      if (!today.isBefore(progress.firstOpen())) {
+      if (!isRecorded(today)) {
         return with(clock.returnTo(now));
       }
       LocalDate since = today.isBefore(progress.since()) ? today : progress.since();
-      return new State(new Progress(since, today), clock.returnTo(now), generation + 1, now);
+      LocalDate firstOpen = Collections.min(List.of(today, progress.firstOpen()));
+      return new State(
+          new Progress(since, firstOpen), clock.returnTo(now), generation + 1, now, null);
     }
   }
 
@@ -71,7 +87,8 @@ public final class LedgerRecords {
       @AsText @Nullable Instant seen,
       List<Gap> gaps,
       @Nullable LocalDate aheadThrough,
-      @AsText @Nullable Instant reopened) {
+      @AsText @Nullable Instant reopened,
+      @Nullable LocalDate closingThrough) {
 
     static Stored of(State state) {
       LedgerClock clock = state.clock;
@@ -81,7 +98,8 @@ public final class LedgerRecords {
           clock.seen(),
           clock.gaps().stream().map(gap -> new Gap(gap.from(), gap.earliest(), gap.to())).toList(),
           clock.aheadThrough(),
-          state.reopened);
+          state.reopened,
+          state.closingThrough);
     }
 
     State state() {
@@ -96,7 +114,8 @@ public final class LedgerRecords {
                   .toList(),
               aheadThrough),
           generation,
-          reopened);
+          reopened,
+          closingThrough);
     }
   }
 
@@ -110,6 +129,13 @@ public final class LedgerRecords {
   /// The part of a monthly record that this class owns.
   private record Month(Map<String, Day> days) {}
 
+  /// The days that are recorded for the owners of one range.
+  ///
+  /// @param from the first open day at the time, in days since 1970, as is `to`
+  private record Closed(long from, long to, int generation) {}
+
+  private static final RecordTable<Closed> RANGES =
+      RecordTable.of(RecordKind.LEDGER_RANGES, Closed.class);
   private static final RecordTable<Stored> STATE = RecordTable.of(RecordKind.SERVER, Stored.class);
   private static final RecordTable<Month> MONTHS = RecordTable.of(RecordKind.USAGE, Month.class);
 
@@ -143,7 +169,7 @@ public final class LedgerRecords {
       return stored;
     }
     LocalDate today = UsageChange.dayOf(now);
-    State first = new State(new Progress(today, today), LedgerClock.startingAt(now), 0, null);
+    State first = new State(new Progress(today, today), LedgerClock.startingAt(now), 0, null, null);
     return STATE.putIfAbsent(registry, PROGRESS, Stored.of(first)).state();
   }
 
@@ -157,17 +183,50 @@ public final class LedgerRecords {
         .state();
   }
 
+  /// Announces that days will be recorded, so that a clock that returns to one reopens them.
+  /// Returns false if days were reopened since this generation.
+  boolean beginClosing(LocalDate last, int generation) {
+    return update(old ->
+            old.generation() == generation && !old.isRecorded(last)
+                ? new State(old.progress(), old.clock(), generation, old.reopened(), last)
+                : old)
+            .generation()
+        == generation;
+  }
+
+  /// Records that the owners of a range have their days before `firstOpen`.
+  void markClosed(KeyRange range, State state, LocalDate firstOpen) {
+    RANGES.put(
+        registry,
+        range.toString(),
+        new Closed(
+            state.progress().firstOpen().toEpochDay(), firstOpen.toEpochDay(), state.generation()));
+  }
+
+  /// Returns the first day that is not recorded for the owners of all of some ranges.
+  LocalDate firstUnrecorded(List<KeyRange> ranges, State state) {
+    long open = state.progress().firstOpen().toEpochDay();
+    Map<String, Closed> marks = RANGES.list(registry, "", Integer.MAX_VALUE);
+    return LocalDate.ofEpochDay(
+        ranges.stream()
+            .map(range -> RANGES.orDefault(marks.get(range.toString())))
+            .mapToLong(mark ->
+                mark.from() == open && mark.generation() == state.generation() ? mark.to() : open)
+            .min()
+            .orElse(open));
+  }
+
   /// Moves the first open day forward, unless days were reopened since this generation.
   State advance(LocalDate firstOpen, int generation) {
-    return update(
-        old ->
-            old.generation() == generation && old.progress().firstOpen().isBefore(firstOpen)
-                ? new State(
-                    new Progress(old.progress().since(), firstOpen),
-                    old.clock(),
-                    generation,
-                    old.reopened())
-                : old);
+    return update(old ->
+        old.generation() == generation && old.progress().firstOpen().isBefore(firstOpen)
+            ? new State(
+                new Progress(old.progress().since(), firstOpen),
+                old.clock(),
+                generation,
+                old.reopened(),
+                old.isRecorded(firstOpen) ? old.closingThrough() : null)
+            : old);
   }
 
   /// Visits the changes of all owners on all open days, including empty changes. A copy of the
@@ -215,14 +274,13 @@ public final class LedgerRecords {
     MONTHS
         .getOrDefault(registry, id(owner, month))
         .days
-        .forEach(
-            (date, day) ->
-                days.add(
-                    new UsageDay(
-                        LocalDate.parse(date),
-                        new Usage(day.pins, day.bytes),
-                        day.pinSeconds,
-                        day.byteSeconds)));
+        .forEach((date, day) ->
+            days.add(
+                new UsageDay(
+                    LocalDate.parse(date),
+                    new Usage(day.pins, day.bytes),
+                    day.pinSeconds,
+                    day.byteSeconds)));
     return days;
   }
 
@@ -243,10 +301,9 @@ public final class LedgerRecords {
           Map<String, Day> recorded = new LinkedHashMap<>(MONTHS.orDefault(old).days);
           recorded
               .entrySet()
-              .removeIf(
-                  day ->
-                      day.getValue().generation < state.generation()
-                          && !LocalDate.parse(day.getKey()).isBefore(state.progress().firstOpen()));
+              .removeIf(day ->
+                  day.getValue().generation < state.generation()
+                      && !LocalDate.parse(day.getKey()).isBefore(state.progress().firstOpen()));
           for (UsageDay day : days) {
             recorded.putIfAbsent(
                 day.day().toString(),

@@ -64,6 +64,10 @@ public final class Peers {
 
   private static final Duration KEEP_EVERY_MOST = Duration.ofMinutes(1);
 
+  /// Heartbeats that change no state cause this many new [Choice]s per round of all peers at most.
+  /// A choice takes time in proportion to the peers, so its cost per heartbeat is constant.
+  private static final int CHOICES_PER_ROUND = 32;
+
   /// The most peers.
   public static final int PEERS_MAX = 10_000;
 
@@ -120,6 +124,10 @@ public final class Peers {
 
   /// Incremented after every change of `peers`, under this object's lock.
   private volatile long changes;
+
+  /// The heartbeats without a change of state that the last [Choice] may lack.
+  @GuardedBy("this")
+  private int routineHeartbeats;
 
   private volatile RepairLimits repairLimits = RepairLimits.DEFAULT;
   private volatile Predicate<String> eligible = _ -> true;
@@ -418,10 +426,10 @@ public final class Peers {
     }
     hosts.put(peer, state);
     PoolReport.Health healthBefore = space(peer.id()).health();
+    boolean fullBefore = space(peer.id()).isFull();
     reportSpace(peer, report.disk());
     space(peer.id()).reportPool(report.pool());
     peers.put(peer.id(), peer);
-    changes++;
     Instant last = kept.get(peer.id());
     boolean same =
         before != null
@@ -432,6 +440,14 @@ public final class Peers {
             && Long.signum(before.freeBytes()) == Long.signum(peer.freeBytes())
             && healthBefore == space(peer.id()).health()
             && state.isEquivalent(previous);
+    boolean routine =
+        same
+            && isHeard(Objects.requireNonNull(before), now)
+            && fullBefore == space(peer.id()).isFull();
+    if (!routine || ++routineHeartbeats * CHOICES_PER_ROUND >= peers.size()) {
+      routineHeartbeats = 0;
+      changes++;
+    }
     if (!same || last == null || Duration.between(last, now).abs().compareTo(keepEvery()) > 0) {
       // If the write fails, the next heartbeat repeats it.
       kept.remove(peer.id());

@@ -19,6 +19,7 @@ import dev.pinfold.model.RequestRef;
 import dev.pinfold.model.Tier;
 import dev.pinfold.pins.Allocator;
 import dev.pinfold.pins.Command;
+import dev.pinfold.pins.KeyRange;
 import dev.pinfold.pins.Operation;
 import dev.pinfold.pins.Outcome;
 import dev.pinfold.pins.PinBatches;
@@ -929,12 +930,12 @@ public final class PinService {
   /// Removes expired requests.
   ///
   /// @return their number
-  int expire(int max) {
+  int expire(KeyRange range, int max) {
     Instant now = confirmedClock.now();
     if (now == null) {
       return 0;
     }
-    List<PinRequest> due = store.due(now, max);
+    List<PinRequest> due = store.due(range, now, max);
     List<Outcome> outcomes =
         writer.apply(
             due.stream()

@@ -5,6 +5,7 @@ import dev.pinfold.pins.ReadCache;
 import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.assessment.ReplicaCheck;
 import dev.pinfold.pins.background.Pacer;
+import dev.pinfold.pins.background.Ranges;
 import dev.pinfold.pins.classes.ClassAlerts;
 import dev.pinfold.pins.classes.OwnerClasses;
 import dev.pinfold.pins.clock.ConfirmedClock;
@@ -42,6 +43,7 @@ import java.util.List;
 public record Services(
     PinStore store,
     Registry registry,
+    Ranges ranges,
     ServiceSettings settings,
     Clock clock,
     ConfirmedClock confirmedClock,
@@ -85,6 +87,7 @@ public record Services(
     Peers peers = new Peers(registry, settings, clock);
     ConfirmedClock confirmed =
         new ConfirmedClock(registry, clock, peers.lastSeen(), settings.heartbeat().multipliedBy(3));
+    Ranges ranges = new Ranges(store, registry, clock);
     Arrivals arrivals = new Arrivals();
     PinWriter writer = new PinWriter(store, arrivals, peers::allocator, peers::recordMissing);
     Pacer pacer = new Pacer(writer::requestNanos, System.nanoTime());
@@ -154,16 +157,26 @@ public record Services(
             clock);
     PinRecovery recovery = new PinRecovery(pins, store, arrivals, peers);
     Departures departures =
-        new Departures(store, writer, classes, retentions, byteQuotas, owners, registry, clock);
+        new Departures(
+            store, writer, classes, retentions, byteQuotas, owners, registry, ranges, clock);
     departures.onRemoval(quotaFailures::removeAll);
 
     // The side of the peers.
     RestoreMark mark = new RestoreMark(registry);
     HealthMonitor health =
-        new HealthMonitor(store, () -> peers.confirmations().counted(), peers::topology, clock);
+        new HealthMonitor(
+            store, registry, ranges, () -> peers.confirmations().counted(), peers::topology, clock);
     Reconciler reconciler =
         new Reconciler(
-            store, writer, arrivals, health, registry, new PeerFleet(peers, store), pacer, clock);
+            store,
+            writer,
+            arrivals,
+            health,
+            registry,
+            ranges,
+            new PeerFleet(peers, store),
+            pacer,
+            clock);
     SizeDisputes disputes =
         new SizeDisputes(
             writer,
@@ -180,7 +193,7 @@ public record Services(
             arrivals,
             peers,
             new DeniedWork(store, pins::isDenied),
-            new FleetSpace(peers.fleet(mark), store, writer, registry, health, clock),
+            new FleetSpace(peers.fleet(mark), store, writer, registry, ranges, health, clock),
             new SpaceEstimates(
                 store, writer, registry, peers.fleet(mark), reconciler.triggers()::visitAll, clock),
             disputes,
@@ -202,6 +215,7 @@ public record Services(
     return new Services(
         store,
         registry,
+        ranges,
         settings,
         clock,
         confirmed,
@@ -238,7 +252,7 @@ public record Services(
   /// Returns the service that moves requests between tiers.
   public TierChanges tierChanges() {
     return new TierChanges(
-        classes, store, registry, writer, peers::candidates, reconciler.triggers(), clock);
+        classes, store, registry, ranges, writer, peers::candidates, reconciler.triggers(), clock);
   }
 
   /// Creates the background tasks, without starting them.

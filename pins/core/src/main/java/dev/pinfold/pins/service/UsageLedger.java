@@ -2,7 +2,10 @@ package dev.pinfold.pins.service;
 
 import dev.pinfold.base.PeriodicTask;
 import dev.pinfold.model.Tier;
+import dev.pinfold.pins.KeyRange;
 import dev.pinfold.pins.PinStore;
+import dev.pinfold.pins.background.Duty;
+import dev.pinfold.pins.background.Ranges;
 import dev.pinfold.pins.classes.ClassRecords;
 import dev.pinfold.pins.classes.OwnerClasses;
 import dev.pinfold.pins.egress.EgressLedger;
@@ -41,7 +44,10 @@ import org.jspecify.annotations.Nullable;
 /// clock dated to a closed or future day is only in the current usage, so it counts from the first
 /// open day.
 ///
-/// Thread-safe. Several servers may close the same day.
+/// Each server closes the days of the owners in its ranges, and the last one to finish moves the
+/// first open day. Closing a day again has no further effect.
+///
+/// Thread-safe.
 public final class UsageLedger {
 
   private static final Logger LOG = System.getLogger(UsageLedger.class.getName());
@@ -61,6 +67,7 @@ public final class UsageLedger {
   private record Jump(Instant from, Instant to) {}
 
   private final PinStore store;
+  private final Ranges ranges;
   private final QuotaFailures quotaFailures;
   private final OwnerClasses classes;
   private final LedgerRecords records;
@@ -71,6 +78,7 @@ public final class UsageLedger {
 
   public UsageLedger(Services services) {
     this.store = services.store();
+    this.ranges = services.ranges();
     this.quotaFailures = services.quotaFailures();
     this.classes = services.classes();
     this.records = new LedgerRecords(services.registry());
@@ -106,16 +114,15 @@ public final class UsageLedger {
     classes
         .of(owner)
         .accounts()
-        .forEach(
-            (name, account) -> {
-              List<UsageDay> days = days(account, first, last, progress, now);
-              Tier tier = ClassRecords.tierOf(name);
-              if (tier == null) {
-                byClass.put(name, days);
-              } else {
-                byTier.put(tier, days);
-              }
-            });
+        .forEach((name, account) -> {
+          List<UsageDay> days = days(account, first, last, progress, now);
+          Tier tier = ClassRecords.tierOf(name);
+          if (tier == null) {
+            byClass.put(name, days);
+          } else {
+            byTier.put(tier, days);
+          }
+        });
     return new Breakdown(days(owner, first, last, progress, now), byClass, byTier);
   }
 
@@ -177,7 +184,7 @@ public final class UsageLedger {
   /// @return false if today was open
   public synchronized boolean reopen() {
     Instant now = clock.instant();
-    if (!isClosed(records.startAt(now), now)) {
+    if (!records.startAt(now).isRecorded(UsageChange.dayOf(now))) {
       return false;
     }
     State state = records.update(old -> old.returnTo(now));
@@ -227,12 +234,11 @@ public final class UsageLedger {
             ? before
             : records.update(old -> old.equals(before) ? proposed : old);
     Map<String, String> firing = alertsOf(state, now);
-    firing.forEach(
-        (name, message) -> {
-          if (!alerts.containsKey(name)) {
-            LOG.log(Logger.Level.WARNING, message);
-          }
-        });
+    firing.forEach((name, message) -> {
+      if (!alerts.containsKey(name)) {
+        LOG.log(Logger.Level.WARNING, message);
+      }
+    });
     alerts = firing;
     // Only the server that stored the reading discards, because two would subtract twice.
     if (state.clock().seen().equals(now)) {
@@ -304,15 +310,29 @@ public final class UsageLedger {
     if (!due || !counters.isComplete()) {
       return;
     }
-    for (int owner : records.numbers()) {
-      if (cancelled.getAsBoolean()) {
-        return;
+    for (KeyRange range : ranges.held(Duty.HOUSEKEEPING)) {
+      if (records.firstUnrecorded(List.of(range), state).isBefore(firstOpen)) {
+        if (!records.beginClosing(firstOpen.minusDays(1), state.generation())) {
+          return;
+        }
+        for (int owner : records.numbers()) {
+          if (cancelled.getAsBoolean()) {
+            return;
+          }
+          if (range.contains(KeyRange.keyOfOwner(owner))) {
+            // Commands may run meanwhile, so the counters are read up to the current day.
+            closeDays(owner, state, firstOpen, Collections.max(List.of(now, clock.instant())));
+          }
+        }
+        records.markClosed(range, state, firstOpen);
       }
-      // Commands may run meanwhile, so the counters are read up to the current day.
-      closeDays(owner, state, firstOpen, Collections.max(List.of(now, clock.instant())));
     }
-    LocalDate uncertain =
-        records.advance(firstOpen, state.generation()).clock().firstUncertainDay();
+    LocalDate reached =
+        Collections.min(List.of(firstOpen, records.firstUnrecorded(ranges.all(), state)));
+    if (!reached.isAfter(progress.firstOpen())) {
+      return;
+    }
+    LocalDate uncertain = records.advance(reached, state.generation()).clock().firstUncertainDay();
     // A concurrent report may still compute the days that were just closed.
     counters.forget(Collections.min(List.of(uncertain, progress.firstOpen())).minusDays(1));
     quotaFailures.forgetExpired();

@@ -5,6 +5,7 @@ import dev.pinfold.pins.Command;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.Topology;
+import dev.pinfold.pins.background.Ranges;
 import dev.pinfold.pins.health.HealthMonitor;
 import dev.pinfold.pins.hosts.PeerSpace;
 import dev.pinfold.pins.rules.NoSpace;
@@ -52,6 +53,7 @@ public final class FleetSpace {
 
   private final Fleet fleet;
   private final PinStore store;
+  private final Ranges ranges;
   private final Clock clock;
   private final Interval checks;
   private final Recounts recounts;
@@ -65,10 +67,12 @@ public final class FleetSpace {
       PinStore store,
       PinWriter writer,
       Registry registry,
+      Ranges ranges,
       HealthMonitor health,
       Clock clock) {
     this.fleet = fleet;
     this.store = store;
+    this.ranges = ranges;
     this.clock = clock;
     this.checks = new Interval(clock, Duration.ofMinutes(1));
     this.recounts = new Recounts(store, registry, fleet.spaces(), clock);
@@ -91,7 +95,7 @@ public final class FleetSpace {
       checks.expire();
     }
     if (checks.isDue()) {
-      recounts.check(peers, fleet.olderWrite().get());
+      recounts.check(peers, ranges::holds, fleet.olderWrite().get());
       long used = total(PeerSpace::usedBytes);
       if (used > 0) {
         growth.record(used);
@@ -99,7 +103,7 @@ public final class FleetSpace {
       checks.restart();
     }
     collections.announceRefusals(peers);
-    waiting.check(peers);
+    waiting.check(peers.stream().filter(ranges::holds).toList());
     waiting.step();
     return recounts.step();
   }

@@ -2,9 +2,9 @@ package dev.pinfold.pins.space;
 
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PlacementStatus;
+import dev.pinfold.pins.KeyRange;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.Registry;
-import dev.pinfold.pins.background.KeyRange;
 import dev.pinfold.pins.background.Listing;
 import dev.pinfold.pins.background.Walk;
 import dev.pinfold.pins.hosts.PeerSpace;
@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Corrects the [PeerBytes] of a store to which an older version has written.
@@ -85,8 +86,9 @@ final class Recounts {
 
   /// Applies the recorded corrections, and finds the peers that need a recount.
   ///
+  /// @param held selects the peers that this server recounts
   /// @param olderWrite the last write of an older version that this server has seen
-  void check(List<String> peers, Instant olderWrite) {
+  void check(List<String> peers, Predicate<String> held, Instant olderWrite) {
     uncounted = MARK.getOrDefault(registry, UNCOUNTED).at;
     if (olderWrite.toEpochMilli() > uncounted) {
       uncounted = olderWrite.toEpochMilli();
@@ -97,7 +99,7 @@ final class Recounts {
     suspects.keySet().retainAll(Set.copyOf(peers));
     due.clear();
     for (String peer : peers) {
-      if (needsRecount(peer, RECOUNTS.orDefault(records.get(peer)))) {
+      if (needsRecount(peer, RECOUNTS.orDefault(records.get(peer))) && held.test(peer)) {
         due.add(peer);
       }
     }

@@ -9,7 +9,6 @@ import dev.pinfold.pins.Submission;
 import dev.pinfold.pins.assessment.Assessment;
 import dev.pinfold.pins.assessment.Cause;
 import dev.pinfold.pins.assessment.Replicas;
-import dev.pinfold.pins.background.KeyRange;
 import dev.pinfold.pins.background.Listing;
 import dev.pinfold.pins.background.Walk;
 import dev.pinfold.pins.hosts.PeerSpace;
@@ -57,8 +56,7 @@ final class WaitingPins {
       long low = lowest.getOrDefault(peer, 0L);
       boolean gained = free - low > space.capacityBytes() / 100;
       if (gained && store.placementCounts(peer).getOrDefault(PlacementStatus.FAILED, 0L) > 0) {
-        Listing<Pin> failed =
-            Listing.unsettled(store, KeyRange.ALL, peer, Set.of(PlacementStatus.FAILED));
+        Listing<Pin> failed = Listing.unsettled(store, peer, Set.of(PlacementStatus.FAILED));
         due.putIfAbsent(peer, new Walk<>(store, failed, Walk.PAGE, clock));
       }
       lowest.put(peer, gained ? free : Math.clamp(free, 0, low));

@@ -4,10 +4,12 @@ import dev.pinfold.base.MemoryPool;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.RequestId;
+import dev.pinfold.pins.KeyRange;
 import dev.pinfold.pins.PastOperation;
 import dev.pinfold.pins.PinImage;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.move.Backend;
+import dev.pinfold.pins.records.RecordKind;
 import dev.pinfold.pins.service.LedgerRecords;
 import dev.pinfold.pins.usage.Usage;
 import dev.pinfold.pins.usage.UsageChange;
@@ -63,23 +65,31 @@ public final class BackupLines {
     }
   }
 
-  /// Writes the operations, the registry and the usage of open days.
-  public static void records(Backend from, Clock clock, Consumer<byte[]> sink) {
-    new StateExport(from, sink)
-        .allButPins(
-            () -> {
-              LedgerRecords ledger = new LedgerRecords(from.registry());
-              LedgerRecords.Progress progress = ledger.progress();
-              LocalDate first =
-                  progress == null ? UsageChange.dayOf(clock.instant()) : progress.firstOpen();
-              for (int owner : ledger.numbers()) {
-                sink.accept(
-                    usage(
-                        UsageReplay.READING,
-                        owner,
-                        read(from.pins().usage(), owner, first, clock)));
-              }
-            });
+  /// Writes a range's share of the scattered records. The first range also gets all other records,
+  /// and the operations.
+  public static void records(Backend from, KeyRange range, Consumer<byte[]> sink) {
+    StateExport export = new StateExport(from, sink);
+    if (range.index() == 0) {
+      export.operations();
+    }
+    for (RecordKind kind : RecordKind.values()) {
+      if (kind.isExported() && (kind.isScattered() || range.index() == 0)) {
+        export.records(kind, kind.isScattered() ? range : KeyRange.ALL);
+      }
+    }
+  }
+
+  /// Writes the usage of open days for the owners of a range.
+  public static void usage(Backend from, KeyRange range, Clock clock, Consumer<byte[]> sink) {
+    LedgerRecords ledger = new LedgerRecords(from.registry());
+    LedgerRecords.Progress progress = ledger.progress();
+    LocalDate first = progress == null ? UsageChange.dayOf(clock.instant()) : progress.firstOpen();
+    for (int owner : ledger.numbers()) {
+      if (range.contains(KeyRange.keyOfOwner(owner))) {
+        sink.accept(
+            usage(UsageReplay.READING, owner, read(from.pins().usage(), owner, first, clock)));
+      }
+    }
   }
 
   private static UsageReplay.Reading read(

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
+import dev.pinfold.pins.KeyRange;
 import dev.pinfold.pins.MovablePinStore;
 import dev.pinfold.pins.PinBatches;
 import dev.pinfold.pins.PinImage;
@@ -52,7 +53,7 @@ public final class StateExport {
   ///
   /// @param sink receives each line with its line break. A line above 1 MiB arrives in parts
   /// @throws ProblemException `changes_gone` if pins change faster than they are written;
-  ///     `pin_too_large`
+  ///   `pin_too_large`
   public static void write(Backend from, Clock clock, Consumer<byte[]> sink) {
     new StateExport(from, sink).run(clock);
   }
@@ -69,17 +70,22 @@ public final class StateExport {
       page = PinBatches.page(pins, page.getLast().cid(), PINS);
     }
     changed.catchUp(this::again);
-    allButPins(
-        () ->
-            new LedgerRecords(from.registry())
-                .forEachOpenChange(pins, UsageChange.dayOf(clock.instant()), this::openDay));
+    operations();
+    Stream.of(RecordKind.values())
+        .filter(kind -> kind.isExported() && kind != RecordKind.USAGE)
+        .forEach(kind -> records(kind, KeyRange.ALL));
+    // Open days come first: if one is closed meanwhile, the records below contain it.
+    new LedgerRecords(from.registry())
+        .forEachOpenChange(pins, UsageChange.dayOf(clock.instant()), this::openDay);
+    records(RecordKind.USAGE, KeyRange.ALL);
+
     // Owners that came meanwhile may have pins already.
     changed.catchUp(this::again);
     line(StateLine.of(new End(lines)));
   }
 
-  /// Writes the operations and the registry, and runs `openDays` to write the usage of open days.
-  void allButPins(Runnable openDays) {
+  void operations() {
+
     // The outcomes of a removed owner contain pin names, and nobody can retry them.
     Set<String> removed = new HashSet<>();
     RecordKind.FORMER_OWNERS.forEach(from.registry(), (number, _) -> removed.add(number));
@@ -91,12 +97,6 @@ public final class StateExport {
           .forEach(operation -> line(StateLine.of(operation)));
       token = operations.next();
     } while (token != null);
-    Stream.of(RecordKind.values())
-        .filter(kind -> kind.isExported() && kind != RecordKind.USAGE)
-        .forEach(this::records);
-    // Open days come first: if one is closed meanwhile, the records below contain it.
-    openDays.run();
-    records(RecordKind.USAGE);
   }
 
   /// Writes pins as they are now.
@@ -138,9 +138,10 @@ public final class StateExport {
     }
   }
 
-  private void records(RecordKind kind) {
+  void records(RecordKind kind, KeyRange range) {
     kind.forEach(
         from.registry(),
+        range,
         (id, value) -> line(StateLine.of(new Small(kind.storedName(), id, tree(value)))));
   }
 

@@ -11,13 +11,16 @@ import dev.pinfold.base.ProblemException;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
 import dev.pinfold.pins.BulkLoad;
+import dev.pinfold.pins.KeyRange;
 import dev.pinfold.pins.PastOperation;
 import dev.pinfold.pins.PinImage;
+import dev.pinfold.pins.Share;
 import dev.pinfold.pins.move.Backend;
 import dev.pinfold.pins.records.RecordIndex;
 import dev.pinfold.pins.records.RecordKind;
 import dev.pinfold.pins.records.RecordTable;
 import dev.pinfold.pins.service.RestoreMark;
+import dev.pinfold.pins.state.ImportStages.Stage;
 import dev.pinfold.pins.state.StateLine.Begin;
 import dev.pinfold.pins.state.StateLine.End;
 import dev.pinfold.pins.state.StateLine.Small;
@@ -32,7 +35,10 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Imports a [StateExport] or [BackupLines] into an empty store that is not in use.
@@ -52,7 +58,15 @@ public final class StateImport {
   private static final RecordTable<Importing> MARKS =
       RecordTable.of(RecordKind.SERVER, Importing.class);
 
+  private static final String SHARES = " in shares of ";
+
   private final Backend into;
+  private final Share share;
+
+  /// Selects the pins whose archived changes are applied.
+  private final Predicate<Cid> ownPins;
+
+  private final Consumer<String> notes;
   private final Map<Cid, PinImage> pins = new LinkedHashMap<>();
   private final List<PastOperation> operations = new ArrayList<>();
 
@@ -66,8 +80,11 @@ public final class StateImport {
   /// The store's bulk load, if it offers one. It takes the pins at the start of the export.
   private @Nullable BulkLoad load;
 
-  private StateImport(Backend into) {
+  private StateImport(Backend into, Share share, Predicate<Cid> ownPins, Consumer<String> notes) {
+    this.notes = notes;
     this.into = into;
+    this.share = share;
+    this.ownPins = ownPins;
   }
 
   /// What was put.
@@ -98,7 +115,33 @@ public final class StateImport {
   public static Restored run(
       InputStream in, Backend into, LongConsumer progress, Runnable check, RestoreMark.Role role)
       throws IOException {
-    return new StateImport(into).put(in, progress, check, role);
+    return run(in, into, Share.WHOLE, progress, _ -> {}, check, role);
+  }
+
+  /// Imports one share of a backup, and returns when all shares have finished. Only the first runs
+  /// the check.
+  ///
+  /// @param in the share's pins and records, and all usage and archived changes
+  /// @param notes receives a message about once a minute while other shares are awaited
+  public static Restored run(
+      InputStream in,
+      Backend into,
+      Share share,
+      LongConsumer progress,
+      Consumer<String> notes,
+      Runnable check,
+      RestoreMark.Role role)
+      throws IOException {
+    Predicate<Cid> own = cid -> share.isWhole() || share.contains(KeyRange.keyOf(cid.toString()));
+    return new StateImport(into, share, own, notes).put(in, progress, check, role);
+  }
+
+  /// Imports some parts of a backup for a test, and only the archived changes of their pins.
+  public static void sample(
+      InputStream in, Backend into, Predicate<Cid> sampled, LongConsumer progress)
+      throws IOException {
+    new StateImport(into, Share.WHOLE, sampled, _ -> {})
+        .put(in, progress, () -> {}, RestoreMark.Role.COPY);
   }
 
   /// Marks an empty store as incomplete before the export is opened, so that no server starts on it
@@ -106,9 +149,8 @@ public final class StateImport {
   ///
   /// @throws ProblemException `target_not_empty`
   public static void begin(Backend into) {
-    if (MARKS.get(into.registry(), MARK) == null) {
-      new StateImport(into).mark("not started");
-    }
+    requireEmpty(into, stored -> stored != null);
+    MARKS.putIfAbsent(into.registry(), MARK, new Importing("not started"));
   }
 
   /// Refuses a store that got only a part of a state.
@@ -144,8 +186,18 @@ public final class StateImport {
                 .with("format", begin.format()));
       }
       lines = 1;
-      mark(begin.at().toString());
-      load = into.pins().bulkLoad();
+      String state = begin.at() + (share.isWhole() ? "" : SHARES + "1/" + share.count());
+      mark(state);
+      ImportStages stages =
+          new ImportStages(
+              into.registry(),
+              share,
+              state,
+              () -> !MARKS.contains(into.registry(), MARK),
+              () -> progress.accept(lines),
+              notes);
+      load = stages.isDue(Stage.PARTS) ? into.pins().bulkLoad() : null;
+
       boolean complete = false;
       // In a backup, archived changes follow the end of the export.
       boolean continues = begin.format() >= StateLine.BACKUP_FORMAT;
@@ -157,17 +209,22 @@ public final class StateImport {
           finishLoad(progress);
         }
         if (end == null) {
-          take(line);
+          if (isUsage(line.record())
+              ? share.contains(KeyRange.keyOfOwner(owner(Objects.requireNonNull(line.record()))))
+              : complete ? stages.isDue(Stage.CHANGES) && isOwn(line) : stages.isDue(Stage.PARTS)) {
+            take(line);
+          }
           lines++;
           progress.accept(lines);
         } else if (end.lines() == lines) {
           complete = true;
+          flush();
+          stages.finish(Stage.PARTS);
         } else {
           break;
         }
       }
       flush();
-      long found = into.pins().pinCount();
       if (!complete) {
         throw new ProblemException(
             Problem.of(
@@ -176,11 +233,22 @@ public final class StateImport {
                     "the export is truncated or lines are missing; use a complete file")
                 .with("lines", lines));
       }
-      usage.install(into.pins());
-      check.run();
-      RestoreMark.set(into.registry(), begin.at(), role);
-      MARKS.remove(into.registry(), MARK);
+      stages.finish(Stage.CHANGES);
+      if (stages.isDue(Stage.USAGE)) {
+        usage.install(into.pins());
+      }
+      stages.finish(Stage.USAGE);
+      long found = into.pins().pinCount();
+      if (share.index() == 0) {
+        check.run();
+        RestoreMark.set(into.registry(), begin.at(), role);
+        MARKS.remove(into.registry(), MARK);
+        stages.clear();
+      } else {
+        stages.awaitCompletion();
+      }
       return new Restored(begin.at(), found);
+
     } catch (JsonProcessingException e) {
       throw unreadable(e.getOriginalMessage(), e);
     } finally {
@@ -188,6 +256,25 @@ public final class StateImport {
         load.close();
       }
     }
+  }
+
+  private static boolean isUsage(@Nullable Small record) {
+    return record != null
+        && (record.kind().equals(UsageReplay.READING) || record.kind().equals(UsageReplay.CHARGE));
+  }
+
+  /// Returns whether this import applies an archived change.
+  private boolean isOwn(StateLine line) {
+    if (line.record() != null) {
+      return share.contains(KeyRange.keyOf(line.record().id()));
+    }
+    Cid cid =
+        line.pin() != null
+            ? line.pin().cid()
+            : line.delta() != null
+                ? line.delta().changed().cid()
+                : line.operation() != null ? line.operation().cid() : line.gone();
+    return cid != null && ownPins.test(cid);
   }
 
   private void finishLoad(LongConsumer progress) {
@@ -210,12 +297,35 @@ public final class StateImport {
         cause);
   }
 
-  /// Refuses a store with pins, unless they are of an earlier try with the same state.
+  /// Marks the store, which must be empty unless it has a part of the same state.
   private void mark(String state) {
     Importing ours = new Importing(state);
-    boolean isAgain = ours.equals(MARKS.get(into.registry(), MARK));
+    requireEmpty(
+        into, stored -> stored != null && (stored.equals(ours) || stored.state().contains(SHARES)));
+    MARKS.update(
+        into.registry(),
+        MARK,
+        stored -> {
+          if (stored != null && stored.state().contains(SHARES) && !stored.equals(ours)) {
+            throw new ProblemException(
+                Problem.of(
+                        Problem.Kind.CONFLICT,
+                        ErrorCodes.TARGET_NOT_EMPTY,
+                        "another restore into this keyspace has not finished: give each machine its time with --at and its number of shares, or drop the keyspace and create it again")
+                    .with("unfinished", stored.state())
+                    .with("requested", state));
+          }
+          return ours;
+        });
+    RecordIndex.invalidateAll(into.registry());
+  }
+
+  /// @param resumes tests the store's mark, which is read last because other machines write it
+  ///   first
+  private static void requireEmpty(Backend into, Predicate<@Nullable Importing> resumes) {
     long there = into.pins().pinCount();
-    if (!isAgain && (there > 0 || !RecordKind.OWNERS.list(into.registry(), "", 1).isEmpty())) {
+    boolean used = there > 0 || !RecordKind.OWNERS.list(into.registry(), "", 1).isEmpty();
+    if (used && !resumes.test(MARKS.get(into.registry(), MARK))) {
       throw new ProblemException(
           Problem.of(
                   Problem.Kind.CONFLICT,
@@ -223,8 +333,6 @@ public final class StateImport {
                   "the store already contains pins or owners; restore into an empty store")
               .with("pins", there));
     }
-    MARKS.put(into.registry(), MARK, ours);
-    RecordIndex.invalidateAll(into.registry());
   }
 
   private void take(StateLine line) throws JsonProcessingException {

@@ -12,6 +12,7 @@ import dev.pinfold.model.RequestId;
 import dev.pinfold.model.RequestRef;
 import dev.pinfold.model.Tier;
 import dev.pinfold.model.TierLabel;
+import dev.pinfold.pins.KeyRange;
 import dev.pinfold.pins.Outcome;
 import dev.pinfold.pins.PinBatches;
 import dev.pinfold.pins.PinStore;
@@ -22,6 +23,7 @@ import dev.pinfold.pins.TierPolicy;
 import dev.pinfold.pins.TierPolicy.Stay;
 import dev.pinfold.pins.allocation.BalancedAllocator;
 import dev.pinfold.pins.allocation.Candidates;
+import dev.pinfold.pins.background.Ranges;
 import dev.pinfold.pins.classes.ClassChanges;
 import dev.pinfold.pins.classes.ClassRecords.Setting;
 import dev.pinfold.pins.classes.OwnerClasses;
@@ -48,7 +50,8 @@ import org.jspecify.annotations.Nullable;
 /// Thread-safe and without state. Each write is conditional, so several servers can review one pin.
 public final class TierChanges {
 
-  /// Demotions wait while this many pages of moves do, so labels and bills follow the transfers.
+  /// Demotions wait while this many pages of moves per server do, so labels and bills follow the
+  /// transfers.
   private static final int DEMOTION_BACKLOG = 8;
 
   private static final int PROMOTION_BACKLOG = 24;
@@ -71,7 +74,8 @@ public final class TierChanges {
   private final OwnerClasses classes;
   private final PinStore store;
   private final AccessCounts counts;
-  private final DueIndex index;
+  private final Registry registry;
+  private final Ranges ranges;
   private final PinWriter writer;
   private final Supplier<Candidates> candidates;
   private final SweepTriggers sweeps;
@@ -81,6 +85,7 @@ public final class TierChanges {
       OwnerClasses classes,
       PinStore store,
       Registry registry,
+      Ranges ranges,
       PinWriter writer,
       Supplier<Candidates> candidates,
       SweepTriggers sweeps,
@@ -88,7 +93,8 @@ public final class TierChanges {
     this.classes = classes;
     this.store = store;
     this.counts = new AccessCounts(store, registry);
-    this.index = new DueIndex(registry);
+    this.registry = registry;
+    this.ranges = ranges;
     this.writer = writer;
     this.candidates = candidates;
     this.sweeps = sweeps;
@@ -100,7 +106,7 @@ public final class TierChanges {
   }
 
   boolean hasBacklog() {
-    return sweeps.pinVisits() >= DEMOTION_BACKLOG;
+    return sweeps.pinVisits() >= (long) DEMOTION_BACKLOG * ranges.count();
   }
 
   /// Promotes the requests that a stored batch of reads has qualified. Popular pins that have
@@ -126,7 +132,7 @@ public final class TierChanges {
     if (reviews.isEmpty() && entering.isEmpty()) {
       return;
     }
-    if (sweeps.pinVisits() < PROMOTION_BACKLOG) {
+    if (sweeps.pinVisits() < (long) PROMOTION_BACKLOG * ranges.count()) {
       visit(Stream.concat(entering.stream(), relabel(reviews, now).stream()).toList());
     } else {
       remind(reviews, now);
@@ -176,7 +182,18 @@ public final class TierChanges {
         times.put(cid, due);
       }
     });
-    index.add(times);
+    remindAt(times, now);
+  }
+
+  /// Adds reminders to the indexes of their pins' ranges.
+  void remindAt(Map<Cid, Instant> times, Instant now) {
+    int level = ranges.level();
+    Map<KeyRange, Map<Cid, Instant>> byRange = new HashMap<>();
+    times.forEach((cid, time) ->
+        byRange
+            .computeIfAbsent(KeyRange.of(store.keyOf(cid), level), _ -> new LinkedHashMap<>())
+            .put(cid, time));
+    byRange.forEach((range, some) -> new DueIndex(registry, range).add(some, now));
   }
 
   private Map<Cid, Review> review(List<Pin> pins, Instant now) {
@@ -245,7 +262,7 @@ public final class TierChanges {
         }
       }
     }
-    index.add(retries);
+    remindAt(retries, now);
     return written;
   }
 

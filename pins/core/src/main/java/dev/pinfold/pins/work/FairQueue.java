@@ -6,7 +6,6 @@ import dev.pinfold.model.Placement;
 import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.pins.PinBatches;
 import dev.pinfold.pins.PinStore;
-import dev.pinfold.pins.background.KeyRange;
 import dev.pinfold.pins.background.Listing;
 import dev.pinfold.pins.background.Walk;
 import java.time.Duration;
@@ -105,8 +104,7 @@ public final class FairQueue {
     this.recent = recent;
     this.budget = budget;
     this.watch = new QueueWatch(store, peer);
-    this.scan =
-        new Walk<>(store, Listing.unsettled(store, KeyRange.ALL, peer, SCANNED), Walk.PAGE, clock);
+    this.scan = new Walk<>(store, Listing.unsettled(store, peer, SCANNED), Walk.PAGE, clock);
     scan.end();
   }
 
@@ -158,7 +156,7 @@ public final class FairQueue {
   }
 
   /// @param fill whether a group with a backlog may use all of its free leases. Otherwise it uses a
-  ///     quarter, which leaves the rest to its oldest work.
+  ///   quarter, which leaves the rest to its oldest work.
   private void takeRecent(Poll poll, List<Pin> selected, boolean fill) {
     List<WorkGroup> groups = recent.groups();
     groups.sort(Comparator.comparing(WorkGroup::priority).thenComparing(WorkGroup::retry));

@@ -8,6 +8,7 @@ import dev.pinfold.model.Cid;
 import dev.pinfold.model.Multihash;
 import dev.pinfold.model.Requirement;
 import dev.pinfold.model.Tier;
+import dev.pinfold.pins.KeyRange;
 import dev.pinfold.pins.assessment.Replica;
 import dev.pinfold.pins.assessment.ReplicaState;
 import dev.pinfold.pins.assessment.Replicas;
@@ -39,9 +40,8 @@ class HealthTableTest {
     ReplicaState[] states = ReplicaState.values();
     List<Replica> replicas =
         PEERS.subList(0, random.nextInt(4) == 0 ? 1_000 : random.nextInt(7)).stream()
-            .map(
-                peer ->
-                    new Replica(peer, states[random.nextInt(states.length)], random.nextBoolean()))
+            .map(peer ->
+                new Replica(peer, states[random.nextInt(states.length)], random.nextBoolean()))
             .toList();
     return new Row(
         Cid.v1(Cid.RAW, Multihash.of(Multihash.IDENTITY, digest)),
@@ -60,7 +60,7 @@ class HealthTableTest {
   @Test
   void randomUpdatesBeyondTheHeapPagesAgreeWithAMap() {
     Map<byte[], Row> model = new TreeMap<>(Arrays::compareUnsigned);
-    try (HealthTable table = new HealthTable(directory)) {
+    try (HealthTable table = new HealthTable(directory, _ -> 0)) {
       for (int i = 0; i < 20_000; i++) {
         Row row = randomRow();
         Row next = random.nextInt(5) == 0 ? null : row;
@@ -75,8 +75,8 @@ class HealthTableTest {
       model.values().removeIf(row -> row.since() % 3 == 0);
 
       for (PinHealth health : PinHealth.values()) {
-        List<Row> listed = new ArrayList<>(table.list(health, null, 100));
-        listed.addAll(table.list(health, listed.getLast().cid(), model.size()));
+        List<Row> listed = new ArrayList<>(table.list(health, KeyRange.ALL, null, 100));
+        listed.addAll(table.list(health, KeyRange.ALL, listed.getLast().cid(), model.size()));
         assertEquals(
             model.values().stream().filter(row -> row.health() == health).toList(), listed);
         assertEquals(listed.size(), table.count(health));

@@ -52,6 +52,11 @@ public record CapacityPlan(
     return Processors.of(demand, workload, cluster);
   }
 
+  /// Returns the load of the background tasks.
+  public List<TaskLoad> tasks() {
+    return Tasks.of(demand, workload);
+  }
+
   /// Returns the duration and size of backups, checks and repairs.
   public Maintenance maintenance() {
     return Maintenance.of(demand, workload);

@@ -33,11 +33,12 @@ final class Findings {
   /// ScyllaDB rejects writes to larger partitions if `large_data_guardrails_enabled` is on.
   private static final double GUARDRAIL_ROWS = 200_000;
 
-  /// The list of a backup's chunks has to fit into one object.
-  private static final double BACKUP_BYTES_MAX = 50e12;
+  /// The assumed changes per second that a machine of a restore reads, whether or not it applies
+  /// them.
+  private static final double REPLAYED_CHANGES = 100_000;
 
-  /// The assumed changes per second of the one server that archives them.
-  private static final double ARCHIVED_CHANGES = 2_000;
+  /// The largest built-in search index that was tested.
+  private static final double SEARCHED_PINS = 1e8;
 
   private static final double DAY = 86_400;
 
@@ -58,10 +59,10 @@ final class Findings {
           Map.entry(
               "forget_queue",
               "send operation ids only where they are needed, or use several keyspaces"),
-          Map.entry("registry", "put several customers under one owner, or use several keyspaces"),
           Map.entry(
-              "registry.usage", "put several customers under one owner, or use several keyspaces"),
-          Map.entry("feed_segments", "add servers to reduce the writes per server"));
+              "registry.content-packs",
+              "exclude classes from the content backup, or use several keyspaces"),
+          Map.entry("feed", "reduce the request rate of the largest owner, or split the owner"));
 
   private final List<Finding> findings = new ArrayList<>();
 
@@ -81,7 +82,7 @@ final class Findings {
     tables.forEach(findings::partition);
     findings.shared(tables);
     findings.servers(workload.servers());
-    findings.healthCounts(workload);
+    Tasks.of(demand, workload).forEach(findings::task);
     findings.service(demand, cluster);
     findings.maintenance(demand, workload);
     findings.findings.sort(Comparator.comparing(Finding::severity).reversed());
@@ -96,7 +97,11 @@ final class Findings {
     String advice =
         table.table().startsWith("pins_by_peer")
             ? smallerPeers
-            : ADVICE.getOrDefault(table.table(), "use several keyspaces");
+            : ADVICE.getOrDefault(
+                table.table(),
+                table.table().startsWith(Records.PREFIX)
+                    ? "put several customers under one owner, or use several keyspaces"
+                    : "use several keyspaces");
     if (table.worstBytes() > WARNED_BYTES) {
       boolean broken = table.worstBytes() > BROKEN_BYTES;
       add(
@@ -152,31 +157,19 @@ final class Findings {
           "servers",
           Quantity.count(servers) + " servers",
           Quantity.count(SERVERS_WARNED),
-          "reading the feed or the counts queries every server's rows; use fewer, larger servers,"
-              + " or several keyspaces");
+          "reading a count queries every server's row, so it takes longer; prefer fewer, larger servers");
     }
   }
 
-  private void healthCounts(Workload workload) {
-    double others = workload.statements() - workload.healthReads();
-    if (workload.healthReads() > others) {
+  private void task(TaskLoad load) {
+    if (load.busiest() > 1) {
       add(
           Severity.WARNING,
-          "health counts",
-          Quantity.count(workload.healthReads()) + " reads/s",
-          Quantity.count(others) + ", all other statements",
-          "every server reads each changed pin, and the number of nodes does not include that load;"
-              + " turn count-health off on all but two servers");
+          load.tasks().getFirst(),
+          Quantity.count(load.perSecond()) + " " + load.unit() + " per second",
+          Quantity.count(load.perSecond() / load.busiest()),
+          load.remedy());
     }
-  }
-
-  private static String backupAdvice(Demand demand) {
-    double servers = Maintenance.serversForDailyBackup(demand);
-    return "a daily full backup needs "
-        + Quantity.count(servers)
-        + (servers > SERVERS_WARNED
-            ? " servers, which is too many for one keyspace; use snapshots or several keyspaces"
-            : " servers; add them, or increase backup.base-every");
   }
 
   private void maintenance(Demand demand, Workload workload) {
@@ -191,59 +184,44 @@ final class Findings {
     Stream.of(
             new Limit(
                 Severity.WARNING,
-                "backup",
-                tasks.backupSeconds(),
-                DAY,
-                Quantity::time,
-                backupAdvice(demand)),
-            new Limit(
-                Severity.WARNING,
-                "backup size",
-                tasks.backupBytes(),
-                BACKUP_BYTES_MAX,
-                Quantity::bytes,
-                "scheduled backups cannot hold this much; use snapshots, which have no point-in-time restore"),
-            new Limit(
-                Severity.WARNING,
                 "restore",
                 tasks.restoreSeconds(),
                 DAY,
                 Quantity::time,
-                "one process restores a backup; also take snapshots, or add a data centre"),
+                "restore on more machines with --share, up to 1,024; also take snapshots"),
             new Limit(
                 Severity.WARNING,
-                "lost peer",
-                tasks.peerRepairSeconds(),
-                DAY,
-                Quantity::time,
-                "its pins lack a replica for this long; " + smallerPeers),
+                "search",
+                demand.pins(),
+                SEARCHED_PINS,
+                Quantity::count,
+                "every server indexes all pins; turn the search index off, and use a feed to OpenSearch"),
             new Limit(
                 Severity.BROKEN,
                 "check",
                 tasks.checkSeconds(),
                 30 * DAY,
                 Quantity::time,
-                "a restored snapshot cannot serve before one process has checked it; use several keyspaces"))
+                "a restored snapshot cannot serve before it is checked; check on more machines with --share"))
         .filter(limit -> limit.value() > limit.max())
         .sorted(Comparator.comparingDouble(limit -> limit.max() / limit.value()))
-        .forEach(
-            limit ->
-                add(
-                    limit.severity(),
-                    limit.subject(),
-                    limit.format().apply(limit.value()),
-                    "%s, reached at %s pins"
-                        .formatted(
-                            limit.format().apply(limit.max()),
-                            Quantity.count(demand.pins() * limit.max() / limit.value())),
-                    limit.advice()));
-    if (workload.changes() > ARCHIVED_CHANGES) {
+        .forEach(limit ->
+            add(
+                limit.severity(),
+                limit.subject(),
+                limit.format().apply(limit.value()),
+                "%s, reached at %s pins"
+                    .formatted(
+                        limit.format().apply(limit.max()),
+                        Quantity.count(demand.pins() * limit.max() / limit.value())),
+                limit.advice()));
+    if (workload.changes() > REPLAYED_CHANGES) {
       add(
           Severity.WARNING,
-          "change archive",
+          "replay",
           Quantity.count(workload.changes()) + " changes/s",
-          Quantity.count(ARCHIVED_CHANGES),
-          "one server archives all changes and may fall behind; use snapshots or several keyspaces");
+          Quantity.count(REPLAYED_CHANGES),
+          "each machine of a restore reads all archived changes, which takes longer than they took to happen; also take snapshots");
     }
   }
 

@@ -3,7 +3,9 @@ package dev.pinfold.cql.capacity;
 import dev.pinfold.cql.pins.StoreBounds;
 import dev.pinfold.model.RequestPage;
 import dev.pinfold.model.Requests;
+import dev.pinfold.pins.KeyRange;
 import java.util.List;
+import java.util.stream.Stream;
 
 /// Calculates the contents of each table from the store's partitioning.
 ///
@@ -36,9 +38,9 @@ final class Tables {
   /// Usage rows accumulate, and the plan has those of this many days.
   private static final double USAGE_DAYS = 365;
 
-  // Estimates from the encoded sizes: a daily counter, a month of the ledger, and a peer's record.
+  // Estimates from the encoded sizes: a daily counter, and a peer's record.
   private static final Sizes.Row DAILY_USAGE_ROW = new Sizes.Row(150, 80);
-  private static final Sizes.Row LEDGER_ROW = new Sizes.Row(1_800, 700);
+
   private static final Sizes.Row PEER_ROW = new Sizes.Row(800, 300);
 
   /// Assumed time until a placement is settled.
@@ -62,30 +64,31 @@ final class Tables {
   }
 
   List<TableLoad> all() {
-    return List.of(
-        pins(),
-        before(),
-        history(),
-        outcomes(),
-        lists(),
-        names(),
-        directory(),
-        widths(),
-        peers(),
-        placements(),
-        due(),
-        forget(),
-        operations(),
-        events(),
-        feed(),
-        segments(),
-        counts(),
-        dailyUsage(),
-        countedPeers(),
-        registry(),
-        ledger(),
-        registryLog(),
-        paxos());
+    return Stream.concat(
+            Stream.of(
+                pins(),
+                before(),
+                history(),
+                outcomes(),
+                lists(),
+                names(),
+                directory(),
+                widths(),
+                peers(),
+                placements(),
+                due(),
+                forget(),
+                operations(),
+                events(),
+                feed(),
+                segments(),
+                counts(),
+                dailyUsage(),
+                countedPeers(),
+                registryLog(),
+                paxos()),
+            Records.all(demand, sizes, writers).stream())
+        .toList();
   }
 
   /// The size of the largest partition under random distribution.
@@ -291,21 +294,35 @@ final class Tables {
         "256 events of a CID, and up to 64 more");
   }
 
-  private double segmentsOfWriter() {
-    double perWriter = workload.changes() / writers * FEED_SECONDS;
-    return Math.max(
-        FEED_SECONDS / StoreBounds.SEGMENT_SECONDS, perWriter / StoreBounds.SEGMENT_CHANGES);
+  /// A busy server continues each wide segment with narrow ones.
+  private boolean hasNarrowSegments() {
+    return workload.changes() / writers * StoreBounds.SEGMENT_SECONDS > StoreBounds.SEGMENT_CHANGES;
   }
 
+  private double segmentsOfWriter() {
+    return FEED_SECONDS
+        / (hasNarrowSegments() ? StoreBounds.NARROW_SEGMENT_SECONDS : StoreBounds.SEGMENT_SECONDS);
+  }
+
+  /// With several servers, a request's creation, completion and removal have a copy in the lane of
+  /// its owner.
   private TableLoad feed() {
-    double rows = workload.changes() * FEED_SECONDS;
+    double lanes = 1 << KeyRange.levelFor((int) Math.min(writers, StoreBounds.WRITERS), 0);
+    double copies = lanes > 1 ? 3 * workload.made() : 0;
+    double busiest =
+        Math.max(
+            workload.changes() / lanes,
+            copies * Math.max(1 / lanes, demand.largestOwner() / requests));
+
     return TableLoad.of(
         "feed",
-        rows,
-        writers * segmentsOfWriter(),
-        StoreBounds.SEGMENT_CHANGES,
+        (workload.changes() + copies) * FEED_SECONDS,
+        (lanes > 1 ? 2 : 1) * lanes * segmentsOfWriter(),
+        Math.max(
+            Math.min(busiest * StoreBounds.SEGMENT_SECONDS, StoreBounds.SEGMENT_CHANGES),
+            busiest * StoreBounds.NARROW_SEGMENT_SECONDS),
         sizes.row("feed"),
-        "50,000 changes, or an hour");
+        "50,000 changes of a range, or those of 17 seconds");
   }
 
   private TableLoad segments() {
@@ -342,27 +359,16 @@ final class Tables {
         "servers; one year, unless cql.daily-usage-kept is shorter");
   }
 
-  private TableLoad ledger() {
-    double rows = 12 * demand.owners();
-    return TableLoad.of(
-        "registry.usage",
-        rows,
-        StoreBounds.OWNER_BUCKETS,
-        most(rows / StoreBounds.OWNER_BUCKETS),
-        LEDGER_ROW,
-        "one year of monthly bills, in 512 buckets; never deleted");
-  }
-
-  /// Most changes of records are heartbeats.
+  /// Most changes of exported records are heartbeats, and the counts of pins' reads.
   private TableLoad registryLog() {
-    double perSecond = demand.peers() / Workload.REGISTER_SECONDS;
+    double perSecond = demand.peers() / Workload.REGISTER_SECONDS + workload.gone();
     return TableLoad.of(
         "registry.log",
         perSecond * StoreBounds.LOG_SECONDS,
-        StoreBounds.LOG_SECONDS / StoreBounds.LOG_PERIOD_SECONDS,
-        most(perSecond * StoreBounds.LOG_PERIOD_SECONDS),
+        StoreBounds.LOG_BUCKETS * StoreBounds.LOG_SECONDS / StoreBounds.LOG_PERIOD_SECONDS,
+        most(perSecond * StoreBounds.LOG_PERIOD_SECONDS / StoreBounds.LOG_BUCKETS),
         PEER_ROW,
-        "the changes of records in ten seconds");
+        "the changes of records in ten seconds, in 16 buckets");
   }
 
   private TableLoad countedPeers() {
@@ -374,19 +380,6 @@ final class Tables {
         most(mean),
         sizes.row("counted_peers"),
         "peers, in 16 buckets");
-  }
-
-  /// Owners, their numbers, a token for each; peers.
-  private TableLoad registry() {
-    double owners = demand.owners() / StoreBounds.OWNER_BUCKETS;
-    double peers = demand.peers() / StoreBounds.RECORD_BUCKETS;
-    return TableLoad.of(
-        "registry",
-        3 * demand.owners() + demand.peers(),
-        3.0 * StoreBounds.OWNER_BUCKETS + StoreBounds.RECORD_BUCKETS,
-        most(Math.max(owners, peers)),
-        sizes.row("registry"),
-        "owners, in 512 buckets");
   }
 
   /// The state of conditional writes, in a table of the engine.

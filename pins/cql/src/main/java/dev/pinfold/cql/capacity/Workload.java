@@ -74,21 +74,17 @@ public record Workload(
             new Work("heartbeat kept", demand.peers() / REGISTER_SECONDS, 2, 2, 1),
             new Work("looking for work", demand.peers(), LOOKS, 0, 0),
             new Work("background polls", servers, POLLS + servers, 0, 0),
-            new Work("health counts", changes, servers, 0, 0),
+            new Work("following changes", changes, 1, 0, 0),
+            new Work("copies for owners", servers > 1 ? 3 * made : 0, 0, 1, 0),
             new Work("archiving changes", changes, 4, 0, 0),
             new Work("leases, horizons", servers, 2, LEASE_PLAIN, LEASE_CONDITIONAL)));
   }
 
-  /// Returns enough servers for the changes and, unless that needs too many, for a daily backup.
+  /// Returns enough servers for the changes and, as far as a keyspace allows, for a daily backup.
   private static double servers(Demand demand, double changes) {
     double forChanges = Math.max(2, Math.ceil(changes / CHANGES_A_SERVER));
     double forBackup = Maintenance.serversForDailyBackup(demand);
-    return forBackup > Findings.SERVERS_WARNED ? forChanges : Math.max(forChanges, forBackup);
-  }
-
-  /// Returns the reads per second with which the servers count the pins by health.
-  double healthReads() {
-    return changes * servers;
+    return Math.max(forChanges, Math.min(forBackup, StoreBounds.WRITERS));
   }
 
   /// Returns the statements per second.

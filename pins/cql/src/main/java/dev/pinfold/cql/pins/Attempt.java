@@ -1,24 +1,29 @@
 package dev.pinfold.cql.pins;
 
 import dev.pinfold.base.Problem;
+import dev.pinfold.cql.pins.changes.ChangeLog;
 import dev.pinfold.cql.pins.changes.Events;
+import dev.pinfold.cql.pins.changes.FeedSegment;
 import dev.pinfold.cql.pins.lists.ListWrites;
 import dev.pinfold.cql.pins.rows.PrimaryRowReader;
 import dev.pinfold.cql.pins.rows.Stored;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinRequest;
+import dev.pinfold.model.RequestChange;
 import dev.pinfold.model.RequestId;
 import dev.pinfold.pins.Operation;
 import dev.pinfold.pins.Outcome;
 import dev.pinfold.pins.PinEvent;
 import dev.pinfold.pins.rules.Change;
+import dev.pinfold.pins.rules.RequestEventRules;
 import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// The state of a proposal while it is being applied. Used by one thread.
@@ -66,7 +71,7 @@ final class Attempt {
       Instant at,
       long number,
       long version,
-      long segment,
+      FeedSegment segment,
       long leadVersion,
       long bytes,
       ListWrites lists) {
@@ -155,6 +160,25 @@ final class Attempt {
   /// The events to keep of the planned change.
   List<PinEvent> events() {
     return Events.kept(plan().change().events());
+  }
+
+  /// Returns the planned change as the feed stores it.
+  ChangeLog.Intent intent() {
+    Planned plan = plan();
+    Pin after = plan.change().after();
+    List<PinEvent> happened = events();
+    return new ChangeLog.Intent(
+        plan.number(),
+        cid,
+        after == null,
+        plan.at(),
+        happened,
+        () ->
+            proposal instanceof Installed
+                ? IntStream.empty()
+                : new RequestEventRules(plan.number(), plan.at(), cid, after, happened)
+                    .eventsOf(RequestChange.between(plan.change().before(), after)).stream()
+                        .mapToInt(event -> event.request().owner()));
   }
 
   /// Requires another request to be read.

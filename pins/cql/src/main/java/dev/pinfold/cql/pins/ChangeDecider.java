@@ -70,12 +70,7 @@ final class ChangeDecider {
       for (Attempt attempt : planned) {
         Planned plan = attempt.plan();
         writes.addAll(plan.lists().puts());
-        boolean removed = plan.change().after() == null;
-        writes.add(
-            log.write(
-                plan.segment(),
-                new ChangeLog.Intent(
-                    plan.number(), attempt.cid, removed, plan.at(), attempt.events())));
+        writes.addAll(log.write(plan.segment(), attempt.intent()));
         attempt.marker = marker(attempt, writes);
       }
       cql.write(Mutations.packed(cql, writes));

@@ -19,6 +19,7 @@ import dev.pinfold.model.RequestChange;
 import dev.pinfold.model.RequestId;
 import dev.pinfold.model.RequestRef;
 import dev.pinfold.pins.ChangeWatch;
+import dev.pinfold.pins.KeyRange;
 import dev.pinfold.pins.PinEvent;
 import dev.pinfold.pins.PinImage;
 import dev.pinfold.pins.PinStore.PinChange;
@@ -29,8 +30,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
-import java.util.HashMap;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -122,15 +121,15 @@ public final class ChangeHistory {
     return watermark.getAsLong() - 1;
   }
 
-  /// Passes the next lines with their change numbers to a sink, from several threads. The lines of
-  /// one pin or record are in order.
+  /// Passes the next lines of a range with their change numbers to a sink, from several threads.
+  /// The lines of one pin or record are in order.
   ///
   /// @param target an earlier result of [#settled], greater than `after`
   /// @return the number up to which the lines are complete, at most `target`
   /// @throws ProblemException `changes_gone`, `pin_too_large`. The caller must then discard the
   ///   lines
-  public long read(long after, long target, ObjLongConsumer<byte[]> sink) {
-    Span span = span(after, target);
+  public long read(KeyRange range, long after, long target, ObjLongConsumer<byte[]> sink) {
+    Span span = span(range, after, target);
     Map<Cid, List<Step>> byPin = new LinkedHashMap<>();
     span.steps()
         .forEach(
@@ -139,6 +138,7 @@ public final class ChangeHistory {
     runAll(byPin.values(), steps -> write(steps, sink));
     writeOperations(byPin(span.steps().stream().map(Step::change).toList()), sink);
     registry.changes(
+        range,
         after,
         last,
         entry ->
@@ -153,10 +153,10 @@ public final class ChangeHistory {
   private record Span(List<Step> steps, long last) {}
 
   /// Returns the next steps, within the limits of one read.
-  private Span span(long after, long target) {
+  private Span span(KeyRange range, long after, long target) {
     requireRetained(after);
     long limit = Math.min(target, after + SPAN_MICROS);
-    List<PinChange> page = feed.changes(after, limit + 1, CHANGES_MAX).changes();
+    List<PinChange> page = feed.changes(range, after, limit + 1, CHANGES_MAX).changes();
     long last = page.size() < CHANGES_MAX ? limit : page.getLast().number();
     List<Step> included = new ArrayList<>();
     int items = 0;
@@ -178,10 +178,13 @@ public final class ChangeHistory {
     return (records, accounts) -> {
       awaitSettled.run();
       for (long target = settled(); position[0] < target; ) {
-        Span span = span(position[0], target);
+        Span span = span(KeyRange.ALL, position[0], target);
         span.steps().forEach(step -> step.charges().keySet().forEach(accounts::accept));
         registry.changes(
-            position[0], span.last(), entry -> records.accept(entry.kind(), entry.id()));
+            KeyRange.ALL,
+            position[0],
+            span.last(),
+            entry -> records.accept(entry.kind(), entry.id()));
         position[0] = span.last();
       }
     };
@@ -220,7 +223,7 @@ public final class ChangeHistory {
 
   /// Returns the steps in order. Those of one pin end when they alone fill a read.
   private List<Step> steps(List<PinChange> page) {
-    Map<Cid, Stored> current = current(page);
+    Map<Cid, Stored> current = truth.since(page);
     Queue<Step> steps = new ConcurrentLinkedQueue<>();
     runAll(
         byPin(page).values(),
@@ -268,15 +271,6 @@ public final class ChangeHistory {
         before.version(),
         removed,
         charges);
-  }
-
-  private Map<Cid, Stored> current(List<PinChange> changes) {
-    List<Cid> cids = changes.stream().map(PinChange::cid).distinct().toList();
-    Iterator<Seen> seen =
-        truth.read(cids.stream().map(cid -> new Wanted(cid, Set.of(), null)).toList()).iterator();
-    Map<Cid, Stored> current = new HashMap<>();
-    cids.forEach(cid -> current.put(cid, seen.next().stored()));
-    return current;
   }
 
   private static <T> void runAll(Collection<T> tasks, Consumer<T> action) {

@@ -4,6 +4,7 @@ import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.cql.pins.Attempt.Planned;
 import dev.pinfold.cql.pins.changes.ChangeLog;
+import dev.pinfold.cql.pins.changes.FeedSegment;
 import dev.pinfold.cql.pins.changes.Unfinished;
 import dev.pinfold.cql.pins.lists.Forgettable;
 import dev.pinfold.cql.pins.lists.ListDelta;
@@ -178,7 +179,7 @@ final class ChangePlanner {
     }
   }
 
-  private boolean plan(Attempt attempt, long number, long segment) {
+  private boolean plan(Attempt attempt, long number, FeedSegment segment) {
     Instant now = attempt.now;
     Stored stored = attempt.seen.stored();
     // Greater than all change numbers of the pin; the version of an imported pin may be greater

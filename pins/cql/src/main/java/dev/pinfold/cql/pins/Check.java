@@ -39,6 +39,9 @@ import dev.pinfold.model.PinStatus;
 import dev.pinfold.model.RequestId;
 import dev.pinfold.model.RequestPage;
 import dev.pinfold.model.RequestRef;
+import dev.pinfold.pins.KeyRange;
+import dev.pinfold.pins.Registry;
+import dev.pinfold.pins.Share;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -74,7 +77,8 @@ import org.jspecify.annotations.Nullable;
 /// - If pins restored from a backup are older than the feed, the feed's start is moved back.
 ///
 /// The check scans the lists once and then the pins once, and joins the two through a sorted file
-/// ([ScannedEntries]). It reads single rows only to confirm an error.
+/// ([ScannedEntries]). It reads single rows only to confirm an error. A [Share] of the check looks
+/// up the entries of its pins instead, and the last share compares the [CheckTotals].
 ///
 /// A wrong checksum is only reported, because the correct value is unknown.
 ///
@@ -128,6 +132,7 @@ public final class Check {
   private final SlotStatistics statistics;
   private final Misplaced misplaced;
   private final PinScanner scanner;
+  private final Registry registry;
 
   Check(
       Cql cql,
@@ -141,7 +146,9 @@ public final class Check {
       Coverage usageCoverage,
       Coverage placementCoverage,
       SlotStatistics statistics,
-      Misplaced misplaced) {
+      Misplaced misplaced,
+      Registry registry) {
+    this.registry = registry;
     this.statistics = statistics;
     this.cql = cql;
     this.feed = feed;
@@ -161,7 +168,7 @@ public final class Check {
   public Report run(
       int first, int rate, boolean repair, Consumer<Finding> findings, IntConsumer done) {
     Path temporary = TemporaryFiles.directory();
-    return run(first, rate, repair, temporary, findings, _ -> {}, done);
+    return run(Share.WHOLE, first, rate, repair, temporary, findings, _ -> {}, done);
   }
 
   /// Scans the lists, and then checks the parts in order, starting at `first`.
@@ -174,6 +181,7 @@ public final class Check {
   /// @param listed receives the number of list entries scanned so far
   /// @param done receives the number of each finished part
   public Report run(
+      Share share,
       int first,
       int rate,
       boolean repair,
@@ -185,8 +193,10 @@ public final class Check {
     for (boolean again = false; ; again = true) {
       try (ScannedEntries scanned = new ScannedEntries(slots, temporary)) {
         Run run = new Run(rate, repair, findings, scanned);
-        run.scanLists(listed);
-        Report report = run.run(first, done).with(earlier);
+        if (share.isWhole()) {
+          run.scanLists(listed);
+        }
+        Report report = run.run(share, first, done).with(earlier);
         // A second run counts the moved pins where they are now.
         if (again || run.moved == 0) {
           return report;
@@ -245,39 +255,65 @@ public final class Check {
       });
     }
 
-    Report run(int first, IntConsumer done) {
+    Report run(Share share, int first, IntConsumer done) {
+      CheckTotals.begin(registry, share);
       long before = feed.last();
-      for (int part = first; part < PARTS; part++) {
-        part(part);
-        done.accept(part);
-      }
-      if (repair && first == 0 && isWhole && isReadable) {
-        coverage.complete();
-      }
-      if (repair && first == 0 && isReadable) {
-        placementCoverage.complete();
-        statistics.correct(sizes);
-      }
-      age();
-      // The end of an idle feed also advances, so it cannot be compared.
-      boolean counted =
-          first == 0
-              && isReadable
-              && feed.changes(before, 1).changes().isEmpty()
-              && numbers.isQuiet();
-      if (counted) {
-        for (String wrong : counts.compare(sums, repair, usageCoverage.isWhole())) {
-          tell("wrong_counts", null, wrong, repair);
-        }
-        if (repair) {
-          usageCoverage.complete();
+      boolean skipped = false;
+      for (int part = 0; part < PARTS; part++) {
+        if (share.contains(part, PARTS) && part < first) {
+          skipped = true;
+        } else if (share.contains(part, PARTS)) {
+          part(part);
+          done.accept(part);
         }
       }
+      CheckTotals.Summary own =
+          new CheckTotals.Summary(
+              before, oldest, !skipped && isReadable, isWhole, repair, sizes.values());
+      CheckTotals all = new CheckTotals(own, sums).exchange(registry, share);
+      boolean counted = all != null && compare(all);
       return new Report(pins, requests, found, counted);
     }
 
+    /// Returns whether the counts were compared.
+    private boolean compare(CheckTotals all) {
+      CheckTotals.Summary summary = all.summary();
+      if (summary.repaired() && summary.allPins()) {
+        if (summary.allRequests()) {
+          coverage.complete();
+        }
+        placementCoverage.complete();
+        RangeSizes total = statistics.recount();
+        total.add(summary.sizes());
+        statistics.correct(total);
+      }
+      age(summary.oldest());
+      if (!summary.allPins() || hasChangedSince(summary.before()) || !numbers.isQuiet()) {
+        return false;
+      }
+      for (String wrong : counts.compare(all.counts(), repair, usageCoverage.isWhole())) {
+        tell("wrong_counts", null, wrong, repair);
+      }
+      if (repair) {
+        usageCoverage.complete();
+      }
+      return true;
+    }
+
+    /// The end of an idle feed also advances, so it cannot be compared.
+    private boolean hasChangedSince(long number) {
+      try {
+        return !feed.changes(KeyRange.ALL, number, 1).changes().isEmpty();
+      } catch (ProblemException e) {
+        if (!e.problem().code().equals(ErrorCodes.CHANGES_GONE)) {
+          throw e;
+        }
+        return true;
+      }
+    }
+
     /// Compares the beginning of the feed with the first change that a pin remembers.
-    private void age() {
+    private void age(long oldest) {
       long born = feed.born();
       if (oldest < born - CLOCKS_DIFFER_MICROS) {
         if (repair) {

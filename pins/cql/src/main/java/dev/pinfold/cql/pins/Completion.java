@@ -1,5 +1,6 @@
 package dev.pinfold.cql.pins;
 
+import com.datastax.oss.driver.api.core.cql.BoundStatement;
 import com.datastax.oss.driver.api.core.cql.Statement;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.cql.pins.Attempt.Planned;
@@ -126,32 +127,38 @@ final class Completion {
       cql.writeDeferred(
           Mutations.joined(
               attempts.stream()
-                  .map(attempt -> log.voids(attempt.plan().segment(), attempt.plan().number()))
+                  .flatMap(
+                      attempt -> log.voids(attempt.plan().segment(), attempt.intent()).stream())
                   .toList()));
       attempts.forEach(attempt -> numbers.settle(attempt.plan().number()));
     } catch (ProblemException _) {
       for (Attempt attempt : attempts) {
-        Planned plan = attempt.plan();
-        unfinished.add(() -> abort(plan));
+        unfinished.add(abortion(attempt));
       }
     }
   }
 
-  private void abort(Planned plan) {
-    cql.writeDeferred(List.of(log.voids(plan.segment(), plan.number())));
-    numbers.settle(plan.number());
+  /// Returns the action that aborts the current plan of an attempt, which may get another one.
+  private Runnable abortion(Attempt attempt) {
+    long number = attempt.plan().number();
+    List<BoundStatement> marks = log.voids(attempt.plan().segment(), attempt.intent());
+    return () -> {
+      cql.writeDeferred(marks);
+      numbers.settle(number);
+    };
   }
 
   /// Resolves an unknown outcome in the background, and completes the change.
   void resolveLater(Attempt attempt) {
     Applied change = applied(attempt);
     Planned plan = attempt.plan();
+    Runnable abortion = abortion(attempt);
     unfinished.add(() -> {
       if (change.isCounted() || fence.applied(attempt.cid, plan.number())) {
         change.count(counts);
         complete(change);
       } else {
-        abort(plan);
+        abortion.run();
       }
     });
   }

@@ -29,8 +29,10 @@ import dev.pinfold.cql.pins.stats.SlotStatistics;
 import dev.pinfold.cql.pins.writers.LeaseTimes;
 import dev.pinfold.cql.pins.writers.Numbers;
 import dev.pinfold.cql.pins.writers.OpenNumbers;
+import dev.pinfold.cql.pins.writers.Watermark;
 import dev.pinfold.cql.pins.writers.Writers;
 import dev.pinfold.cql.session.Cql;
+import dev.pinfold.cql.session.Tokens;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinDigests;
@@ -41,6 +43,7 @@ import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.model.RequestId;
 import dev.pinfold.pins.BulkLoad;
 import dev.pinfold.pins.ChangeWatch;
+import dev.pinfold.pins.KeyRange;
 import dev.pinfold.pins.MovablePinStore;
 import dev.pinfold.pins.Operation;
 import dev.pinfold.pins.Outcome;
@@ -93,6 +96,8 @@ public final class CqlPinStore implements MovablePinStore {
   private final KnownPins known;
   private final Writers writers;
   private final Numbers numbers;
+  private final Slots slots;
+  private final ChangeLog log;
   private final PrimaryRowReader truth;
   private final Counts counts;
   private final Lists lists;
@@ -122,7 +127,7 @@ public final class CqlPinStore implements MovablePinStore {
     this.writers = writers;
 
     // Primary data.
-    Slots slots = Slots.open(cql);
+    this.slots = Slots.open(cql);
     this.statistics = new SlotStatistics(cql, slots, writers.number());
     PinRows rows = new PinRows(cql, slots, statistics::read);
     History history = new History(cql, rows, slots);
@@ -143,9 +148,16 @@ public final class CqlPinStore implements MovablePinStore {
     this.events = new Events(cql, slots);
 
     // Changes.
-    ChangeLog log = new ChangeLog(cql, numbers, slots, writers.number());
+    this.log =
+        new ChangeLog(
+            cql,
+            numbers,
+            slots,
+            writers.number(),
+            () -> writers.isUpgraded() ? writers.running() : 0);
+    writers.publishNewest(log::newest);
     Fence fence = new Fence(cql, rows);
-    this.feed = new FeedReader(cql, this::settled, writers::idLimit, writers.micros());
+    this.feed = new FeedReader(cql, this::progress, writers::idLimit, writers.micros());
     this.unfinished = new Unfinished();
     this.recovery = new Recovery(cql, writers, numbers, feed, log, fence, history, counts, events);
 
@@ -197,7 +209,8 @@ public final class CqlPinStore implements MovablePinStore {
             usageCoverage,
             placementCoverage,
             statistics,
-            new Misplaced(cql, slots, events, this));
+            new Misplaced(cql, slots, events, this),
+            registry);
     this.loadTarget =
         new LoadTarget(
             cql,
@@ -278,8 +291,9 @@ public final class CqlPinStore implements MovablePinStore {
   public static CqlPinStore openToLoad(
       Cql cql, PinRules rules, Clock clock, String node, LoadOptions options) {
     requireWellPlaced(cql);
+    String name = options.share().isWhole() ? node : node + LoadOptions.LOADER;
     CqlPinStore store =
-        openAndRecover(cql, rules, clock, Writers.open(cql, node, LeaseTimes.DEFAULT));
+        openAndRecover(cql, rules, clock, Writers.open(cql, name, LeaseTimes.DEFAULT));
     store.loadOptions = options;
     store.writers.startUpgrade();
     return store;
@@ -323,6 +337,11 @@ public final class CqlPinStore implements MovablePinStore {
     // Its own first: see Writers#othersHorizon.
     long own = numbers.horizon();
     return Math.min(own, writers.othersHorizon());
+  }
+
+  private Watermark progress() {
+    long own = numbers.horizon();
+    return new Watermark(own, log.newest()).and(writers.othersProgress());
   }
 
   // ---- writing
@@ -396,7 +415,12 @@ public final class CqlPinStore implements MovablePinStore {
 
   @Override
   public int forget(Instant before, int max) {
-    return forgetting.forget(before, max);
+    return forget(KeyRange.ALL, before, max);
+  }
+
+  @Override
+  public int forget(KeyRange range, Instant before, int max) {
+    return forgetting.forget(range, before, max);
   }
 
   // ---- reading
@@ -481,7 +505,18 @@ public final class CqlPinStore implements MovablePinStore {
 
   @Override
   public List<Pin> page(@Nullable Cid after, int max) {
-    return scans.page(after, max);
+    return page(KeyRange.ALL, after, max);
+  }
+
+  @Override
+  public List<Pin> page(KeyRange range, @Nullable Cid after, int max) {
+    return scans.page(range, after, max);
+  }
+
+  /// The token of the pin's partition.
+  @Override
+  public long keyOf(Cid cid) {
+    return Tokens.ofSlot(slots.of(cid));
   }
 
   @Override
@@ -498,8 +533,23 @@ public final class CqlPinStore implements MovablePinStore {
   @Override
   public PinPage placed(String peer, BitSet buckets, @Nullable Cid after, int max) {
     return placementCoverage.isWhole()
-        ? lists.placements().page(peer, buckets, after, max)
+        ? lists.placements().page(peer, buckets, _ -> true, 1, after, max)
         : PinBatches.placed(this, peer, buckets, after, max);
+  }
+
+  @Override
+  public PinPage placed(String peer, KeyRange range, @Nullable Cid after, int max) {
+    return placementCoverage.isWhole()
+        ? lists
+            .placements()
+            .page(
+                peer,
+                PinDigests.allBuckets(),
+                cid -> range.contains(keyOf(cid)),
+                range.share(),
+                after,
+                max)
+        : MovablePinStore.super.placed(peer, range, after, max);
   }
 
   @Override
@@ -530,7 +580,12 @@ public final class CqlPinStore implements MovablePinStore {
 
   @Override
   public List<PinRequest> due(Instant by, int max) {
-    return lists.due(by, max);
+    return due(KeyRange.ALL, by, max);
+  }
+
+  @Override
+  public List<PinRequest> due(KeyRange range, Instant by, int max) {
+    return lists.due(range, by, max, progress());
   }
 
   @Override
@@ -540,12 +595,22 @@ public final class CqlPinStore implements MovablePinStore {
 
   @Override
   public Feed changes(long after, int max) {
-    return feed.changes(after, max);
+    return changes(KeyRange.ALL, after, max);
+  }
+
+  @Override
+  public Feed changes(KeyRange range, long after, int max) {
+    return feed.changes(range, after, max);
   }
 
   @Override
   public RequestEvent.Page requestEvents(long after, int max) {
-    return requestEvents.after(after, max);
+    return requestEvents(KeyRange.ALL, after, max);
+  }
+
+  @Override
+  public RequestEvent.Page requestEvents(KeyRange owners, long after, int max) {
+    return requestEvents.after(owners, after, max);
   }
 
   @Override

@@ -8,28 +8,28 @@ import com.github.benmanes.caffeine.cache.Caffeine;
 import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.cql.pins.RecordLayout.Place;
 import dev.pinfold.cql.session.Cql;
 import dev.pinfold.cql.session.Decision;
+import dev.pinfold.pins.KeyRange;
 import dev.pinfold.pins.Registry;
-import dev.pinfold.pins.records.RecordKind;
 import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
-import java.util.Objects;
-import java.util.Set;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import java.util.stream.Gatherers;
 import org.jspecify.annotations.Nullable;
 
 /// Stores small records in a table; each write is conditional on the version that was read.
@@ -41,30 +41,6 @@ import org.jspecify.annotations.Nullable;
 /// Lists are sorted by the code points of the ids. Background tasks poll many lists, so pages are
 /// cached. One read of the [RegistryLog] shows whether a cached list is still exact.
 final class CqlRegistry implements Registry {
-
-  /// Kinds with one record per owner or per pin.
-  private static final Set<String> LARGE =
-      Set.of(
-          RecordKind.OWNERS.storedName(),
-          RecordKind.OWNER_NUMBERS.storedName(),
-          RecordKind.TOKENS.storedName(),
-          RecordKind.TOKEN_CREATORS.storedName(),
-          RecordKind.OWNER_GATEWAYS.storedName(),
-          RecordKind.CONTENT_INDEX.storedName(),
-          RecordKind.CONTENT_MANIFESTS.storedName(),
-          RecordKind.EGRESS.storedName(),
-          RecordKind.PIN_ACCESS.storedName(),
-          RecordKind.RECORD_INDEX.storedName(),
-          RecordKind.TIER_DUE.storedName(),
-          RecordKind.UPLOADS.storedName(),
-          RecordKind.TRACKED_NAMES.storedName(),
-          RecordKind.USAGE.storedName());
-
-  /// Number of partitions for each of those kinds.
-  static final int BUCKETS = 512;
-
-  /// Number of partitions for the other kinds, with one record per peer at most.
-  static final int BUCKETS_FEW = 16;
 
   /// Maximum number of attempts while others change the same record.
   private static final int TRIES_MAX = 100;
@@ -95,17 +71,8 @@ final class CqlRegistry implements Registry {
   /// Number of changes after which a time-out cannot be resolved.
   private static final int MARKS_MAX = 8;
 
-  /// Minimum and maximum number of records read from a bucket at a time.
-  private static final int BLOCK_MIN = 8;
-
-  private static final int BLOCK_MAX = 512;
-
   private static final String GET =
       "SELECT json, marks FROM registry WHERE kind = ? AND bucket = ? AND id = ?";
-
-  private static final String LIST =
-      "SELECT id, json FROM registry WHERE kind = ? AND bucket = ? AND id >= ? AND id < ?"
-          + " LIMIT ?";
 
   private static final String INSERT =
       "INSERT INTO registry (kind, bucket, id, json, marks) VALUES (?, ?, ?, ?, ?) IF NOT EXISTS";
@@ -126,23 +93,26 @@ final class CqlRegistry implements Registry {
           .expireAfterWrite(CACHED_FOR)
           .build();
   private final PreparedStatement get;
-  private final PreparedStatement list;
+  private final RecordReader reader;
   private final PreparedStatement insert;
   private final PreparedStatement change;
   private final PreparedStatement delete;
 
   /// Prevents competition within this process for the same record.
-  private final Lock[] turns = new Lock[BUCKETS];
+  private final Lock[] turns = new Lock[RecordLayout.MANY];
+
+  /// Whether a kind has records in its former partitions, once it can get no more of them.
+  private final Map<String, Boolean> hasFormer = new ConcurrentHashMap<>();
 
   CqlRegistry(Cql cql, RegistryLog log) {
     this.log = log;
     this.cql = cql;
     this.get = cql.prepare(GET);
-    this.list = cql.prepare(LIST);
+    this.reader = new RecordReader(cql);
     this.insert = cql.prepare(INSERT);
     this.change = cql.prepare(CHANGE);
     this.delete = cql.prepare(DELETE);
-    for (int i = 0; i < BUCKETS; i++) {
+    for (int i = 0; i < turns.length; i++) {
       turns[i] = new ReentrantLock();
     }
   }
@@ -150,12 +120,11 @@ final class CqlRegistry implements Registry {
   /// A record with its version.
   ///
   /// @param marks of its last changes, the newest first
-  private record Found(ByteBuffer json, ByteBuffer marks) {
-
-    static @Nullable Found of(@Nullable Row row) {
+  private record Found(Place place, ByteBuffer json, ByteBuffer marks) {
+    static @Nullable Found of(Place place, @Nullable Row row) {
       ByteBuffer json = row == null ? null : row.getByteBuffer("json");
       ByteBuffer marks = row == null ? null : row.getByteBuffer("marks");
-      return json == null || marks == null ? null : new Found(json, marks);
+      return json == null || marks == null ? null : new Found(place, json, marks);
     }
 
     ByteBuffer mark() {
@@ -193,17 +162,37 @@ final class CqlRegistry implements Registry {
     return bytes;
   }
 
-  private static int buckets(String kind) {
-    return LARGE.contains(kind) ? BUCKETS : BUCKETS_FEW;
+  /// Returns the places where a record can be. It is in at most one of them.
+  private List<Place> places(String kind, String id) {
+    RecordLayout layout = RecordLayout.of(kind);
+    Boolean former = layout.formerBuckets() == 0 ? Boolean.FALSE : hasFormer.get(kind);
+    if (former == null && log.hasSwitched()) {
+      former = !reader.list(new RecordLayout(kind, layout.formerBuckets(), 0), "", "", 1).isEmpty();
+      hasFormer.put(kind, former);
+    }
+    return Boolean.FALSE.equals(former)
+        ? List.of(layout.place(id))
+        : List.of(layout.place(id), layout.formerPlace(id));
   }
 
-  static short bucket(String kind, String id) {
-    return (short) Math.floorMod((id.hashCode() * 0x9E37_79B9) >>> 16, buckets(kind));
+  private BoundStatement read(Place place) {
+    return get.bind(place.kind(), place.bucket(), place.id());
+  }
+
+  private @Nullable Found find(
+      String kind, String id, Function<BoundStatement, @Nullable Row> read) {
+    for (Place place : places(kind, id)) {
+      Found found = Found.of(place, read.apply(read(place)));
+      if (found != null) {
+        return found;
+      }
+    }
+    return null;
   }
 
   @Override
   public byte @Nullable [] get(String kind, String id) {
-    Found found = Found.of(cql.one(get.bind(kind, bucket(kind, id), id)));
+    Found found = find(kind, id, cql::one);
     return found == null ? null : found.bytes();
   }
 
@@ -227,10 +216,12 @@ final class CqlRegistry implements Registry {
 
   @Override
   public byte @Nullable [] update(String kind, String id, UnaryOperator<byte @Nullable []> with) {
-    Lock turn = turns[bucket(kind, id)];
+    RecordLayout layout = RecordLayout.of(kind);
+    Lock turn = turns[RecordLayout.hash(kind + id, turns.length)];
     turn.lock();
     try {
-      Found before = Found.of(cql.one(get.bind(kind, bucket(kind, id), id)));
+      boolean switched = layout.formerBuckets() == 0 || log.hasSwitched();
+      Found before = find(kind, id, cql::one);
       for (int i = 0; i < TRIES_MAX; i++) {
         byte[] json = with.apply(before == null ? null : before.bytes());
         if (json == null && before == null) {
@@ -238,15 +229,26 @@ final class CqlRegistry implements Registry {
         }
         long number = log.reserve(before == null ? 0 : before.number());
         try {
+          if (before == null && !switched && log.isAfterSwitch(number)) {
+            // Until then, another server may have created the record in its former partition.
+            log.awaitSwitch();
+            switched = true;
+            before = find(kind, id, cql::one);
+            continue;
+          }
+          Place place =
+              before != null
+                  ? before.place()
+                  : switched ? layout.place(id) : layout.formerPlace(id);
           RegistryLog.Entry entry = new RegistryLog.Entry(number, kind, id, json);
           log.announce(entry);
           ByteBuffer mark = mark(number);
-          Decision decision = cql.decide(statement(kind, id, before, json, mark));
+          Decision decision = cql.decide(statement(place, before, json, mark));
           if (decision instanceof Decision.Applied) {
             return json;
           }
           // Settles changes in progress, so that a change not seen here is never applied.
-          Found now = Found.of(cql.serial(get.bind(kind, bucket(kind, id), id)));
+          Found now = Found.of(place, cql.serial(read(place)));
           if (decision instanceof Decision.Unknown(Problem problem)) {
             if (json == null ? isGone(before, now) : now != null && now.has(mark)) {
               return json;
@@ -256,7 +258,7 @@ final class CqlRegistry implements Registry {
             }
           }
           log.abort(entry);
-          before = now;
+          before = now == null && layout.formerBuckets() > 0 ? find(kind, id, cql::one) : now;
         } finally {
           log.settle(number);
         }
@@ -293,9 +295,10 @@ final class CqlRegistry implements Registry {
   ///
   /// The log can contain a change that was never applied, because its server failed. Each changed
   /// record is therefore read, and visited once more if the log does not end with its last change.
-  void changes(long after, long last, Consumer<RegistryLog.Entry> action) {
+  void changes(KeyRange range, long after, long last, Consumer<RegistryLog.Entry> action) {
     Map<Key, Logged> logged = new HashMap<>();
     log.forEach(
+        range,
         after,
         last,
         entry -> {
@@ -310,30 +313,25 @@ final class CqlRegistry implements Registry {
                 new Key(aborted.kind(), aborted.id()),
                 new Logged(aborted.number(), false, true),
                 (earlier, _) -> earlier.doubted()));
-    List<Key> keys = List.copyOf(logged.keySet());
-    for (int from = 0; from < keys.size(); from += COMPARED_MAX) {
-      List<Key> some = keys.subList(from, Math.min(keys.size(), from + COMPARED_MAX));
-      List<List<Row>> rows =
-          cql.all(
-              some.stream()
-                  .map(key -> get.bind(key.kind(), bucket(key.kind(), key.id()), key.id()))
-                  .toList());
-      for (int i = 0; i < some.size(); i++) {
-        Key key = some.get(i);
-        Logged end = Objects.requireNonNull(logged.get(key));
-        Found now = rows.get(i).isEmpty() ? null : Found.of(rows.get(i).getFirst());
-        if (!end.matches(now) && (now == null || now.number() <= last)) {
-          correct(key, end.number(), last, action);
-        }
-      }
-    }
+    logged.entrySet().stream()
+        .gather(
+            Gatherers.mapConcurrent(
+                COMPARED_MAX,
+                end -> {
+                  Found now = find(end.getKey().kind(), end.getKey().id(), cql::one);
+                  return Optional.of(end)
+                      .filter(_ ->
+                          !end.getValue().matches(now) && (now == null || now.number() <= last));
+                }))
+        .flatMap(Optional::stream)
+        .forEach(end -> correct(end.getKey(), end.getValue().number(), last, action));
   }
 
   /// Visits the stored value of a record, unless a change after `last` may have produced it. The
   /// record is then checked again with that change.
   private void correct(Key key, long number, long last, Consumer<RegistryLog.Entry> action) {
     // Only a serial read completes a change that Paxos has accepted but not committed.
-    Found now = Found.of(cql.serial(get.bind(key.kind(), bucket(key.kind(), key.id()), key.id())));
+    Found now = find(key.kind(), key.id(), cql::serial);
     long changed = now == null ? log.lastRemoval(key.kind(), key.id()) : now.number();
     if (changed <= last) {
       action.accept(
@@ -350,8 +348,10 @@ final class CqlRegistry implements Registry {
   }
 
   private BoundStatement statement(
-      String kind, String id, @Nullable Found before, byte @Nullable [] json, ByteBuffer mark) {
-    short bucket = bucket(kind, id);
+      Place place, @Nullable Found before, byte @Nullable [] json, ByteBuffer mark) {
+    String kind = place.kind();
+    short bucket = place.bucket();
+    String id = place.id();
     if (before == null) {
       return insert.bind(kind, bucket, id, ByteBuffer.wrap(json), mark);
     }
@@ -383,6 +383,11 @@ final class CqlRegistry implements Registry {
 
   @Override
   public SortedMap<String, byte[]> list(String kind, String prefix, String after, int max) {
+    RecordLayout layout = RecordLayout.of(kind);
+    if (layout.isScattered()) {
+      throw new IllegalArgumentException(
+          "the records of the kind " + kind + " can only be scanned");
+    }
     Range range = new Range(kind, prefix, after, max);
     long lastChange = log.lastChange(kind);
     Listing cached = listings.getIfPresent(range);
@@ -391,7 +396,7 @@ final class CqlRegistry implements Registry {
     }
     // This check precedes the read, so that the read cannot miss a change in flight.
     boolean settled = log.isSettled(lastChange);
-    NavigableMap<String, byte[]> records = read(kind, prefix, after, max);
+    NavigableMap<String, byte[]> records = reader.list(layout, prefix, after, max);
     if (settled) {
       listings.put(range, new Listing(lastChange, copy(records)));
     }
@@ -404,47 +409,11 @@ final class CqlRegistry implements Registry {
     return copy;
   }
 
-  private NavigableMap<String, byte[]> read(String kind, String prefix, String after, int max) {
-    Comparator<String> order = CqlRegistry::compare;
-    TreeMap<String, byte[]> records = new TreeMap<>(order);
-    int buckets = buckets(kind);
-    int limit = Math.min(max, Math.clamp(2L * max / buckets, BLOCK_MIN, BLOCK_MAX));
-    String end = prefix + Character.toString(Character.MAX_CODE_POINT);
-    String from = after;
-    while (from != null && records.size() < max) {
-      String first = compare(from, prefix) < 0 ? prefix : from + '\0';
-      List<BoundStatement> reads = new ArrayList<>();
-      for (short bucket = 0; bucket < buckets; bucket++) {
-        reads.add(list.bind(kind, bucket, first, end, limit));
-      }
-      TreeMap<String, byte[]> some = new TreeMap<>(order);
-      String covered = null;
-      for (List<Row> rows : cql.all(reads)) {
-        String last = "";
-        for (Row row : rows) {
-          last = row.getString("id");
-          ByteBuffer json = row.getByteBuffer("json");
-          if (last != null && json != null) {
-            some.put(last, bytes(json));
-          }
-        }
-        if (rows.size() == limit && last != null) {
-          covered = covered == null || compare(last, covered) < 0 ? last : covered;
-        }
-      }
-      records.putAll(covered == null ? some : some.headMap(covered, true));
-      from = covered;
-    }
-    while (records.size() > max) {
-      records.pollLastEntry();
-    }
-    return records;
-  }
-
-  /// By code points, the order of UTF-8.
-  private static int compare(String a, String b) {
-    int[] first = a.codePoints().toArray();
-    int[] second = b.codePoints().toArray();
-    return Arrays.compare(first, second);
+  @Override
+  public Page scan(String kind, KeyRange range, @Nullable String token, int max) {
+    RecordLayout layout = RecordLayout.of(kind);
+    return layout.isScattered()
+        ? reader.scan(layout, range, token, max)
+        : Registry.super.scan(kind, range, token, max);
   }
 }

@@ -4,16 +4,25 @@ import com.datastax.oss.driver.api.core.cql.BoundStatement;
 import com.datastax.oss.driver.api.core.cql.PreparedStatement;
 import com.datastax.oss.driver.api.core.cql.Row;
 import com.datastax.oss.driver.api.core.data.ByteUtils;
+import dev.pinfold.base.ErrorCodes;
+import dev.pinfold.base.Problem;
+import dev.pinfold.base.ProblemException;
 import dev.pinfold.cql.pins.writers.Numbers;
 import dev.pinfold.cql.pins.writers.Writers;
 import dev.pinfold.cql.session.Cql;
+import dev.pinfold.cql.session.UpgradeMark;
+import dev.pinfold.pins.KeyRange;
 import dev.pinfold.pins.records.RecordKind;
 import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
@@ -32,7 +41,8 @@ import org.jspecify.annotations.Nullable;
 /// $removal/KIND  ID                      the greatest number of a removal of that record
 /// ```
 ///
-/// The rows of the last two kinds expire.
+/// The rows of the last two kinds expire. A period has 16 buckets by the key of the id, from 1 on.
+/// Release 1.0.0 reads and writes only bucket 0.
 ///
 /// Thread-safe.
 final class RegistryLog {
@@ -45,6 +55,8 @@ final class RegistryLog {
 
   static final long PERIOD_MICROS = 10_000_000;
   private static final int PAGE = 100;
+  static final int BUCKET_LEVEL = 4;
+  private static final Duration SWITCH_TIMEOUT = Duration.ofSeconds(30);
   private static final String LAST_CHANGE = "$last-change";
   private static final String REMOVAL = "$removal/";
   private static final Set<String> EXPORTED =
@@ -66,6 +78,11 @@ final class RegistryLog {
   private final PreparedStatement get;
   private final PreparedStatement range;
 
+  /// The first number with which a record is created in its current [RecordLayout], if it is known.
+  private volatile long switchNumber = Long.MAX_VALUE;
+
+  private volatile boolean switched;
+
   RegistryLog(Cql cql, Writers writers, Numbers numbers, LongSupplier watermark) {
     this.cql = cql;
     this.writers = writers;
@@ -75,7 +92,7 @@ final class RegistryLog {
     this.get = cql.prepare("SELECT json FROM registry WHERE kind = ? AND bucket = ? AND id = ?");
     this.range =
         cql.prepare(
-            "SELECT id, json FROM registry WHERE kind = ? AND bucket = ? AND id >= ? AND id < ?");
+            "SELECT id, json FROM registry WHERE kind = ? AND bucket IN ? AND id >= ? AND id < ?");
   }
 
   /// Reserves a number, which holds the low watermark back until it is [settled][#settle].
@@ -89,6 +106,39 @@ final class RegistryLog {
     numbers.settle(number);
   }
 
+  /// Returns whether a change creates its record in the current layout.
+  boolean isAfterSwitch(long number) {
+    if (switchNumber == Long.MAX_VALUE) {
+      Instant time = UpgradeMark.switchTime(cql);
+      switchNumber = time == null ? Long.MAX_VALUE : ChronoUnit.MICROS.between(Instant.EPOCH, time);
+    }
+    return number >= switchNumber;
+  }
+
+  /// Returns whether every creation of a record in its former partition has ended.
+  boolean hasSwitched() {
+    if (!switched && writers.isUpgraded() && isAfterSwitch(writers.micros())) {
+      switched = watermark.getAsLong() >= switchNumber;
+    }
+    return switched;
+  }
+
+  /// Waits for [#hasSwitched], after a number that [is after the switch][#isAfterSwitch].
+  void awaitSwitch() {
+    long end = System.nanoTime() + SWITCH_TIMEOUT.toNanos();
+    while (watermark.getAsLong() < switchNumber) {
+      if (System.nanoTime() - end > 0 || Thread.currentThread().isInterrupted()) {
+        throw new ProblemException(
+            Problem.of(
+                Problem.Kind.UNAVAILABLE,
+                ErrorCodes.STORE_MOMENT_UNCLEAR,
+                "Cannot get a consistent snapshot: earlier changes are still in flight or their outcome is unknown. Retry later."));
+      }
+      LockSupport.parkNanos(Duration.ofMillis(20).toNanos());
+    }
+    switched = true;
+  }
+
   /// Stores a change that is about to be decided.
   void announce(Entry entry) {
     if (writers.isLost()) {
@@ -98,10 +148,14 @@ final class RegistryLog {
     List<BoundStatement> writes = new ArrayList<>();
 
     ByteBuffer value = ByteBuffer.allocate(Long.BYTES).putLong(0, number);
-    writes.add(insert.bind(LAST_CHANGE, bucket(entry.kind()), entry.kind(), value, number, 0));
+    // Only lists are cached, and one row would receive all changes of a scattered kind.
+    if (!RecordLayout.of(entry.kind()).isScattered() || !writers.isUpgraded()) {
+      writes.add(insert.bind(LAST_CHANGE, bucket(entry.kind()), entry.kind(), value, number, 0));
+    }
     if (EXPORTED.contains(entry.kind())) {
       ByteBuffer json = ByteBuffer.wrap(Objects.requireNonNullElse(entry.json(), new byte[0]));
-      writes.add(insert.bind(partition(number), (short) 0, id(entry), json, number, KEPT_SECONDS));
+      writes.add(
+          insert.bind(partition(number), bucket(entry), id(entry), json, number, KEPT_SECONDS));
     }
     cql.write(writes);
     if (entry.json() == null && EXPORTED.contains(entry.kind())) {
@@ -128,7 +182,7 @@ final class RegistryLog {
       BoundStatement row =
           insert.bind(
               partition(number),
-              (short) 0,
+              bucket(entry),
               id(entry),
               ByteBuffer.allocate(0),
               number + 1,
@@ -157,20 +211,37 @@ final class RegistryLog {
     return number < watermark.getAsLong();
   }
 
-  /// Visits the changes of exported kinds after one number and up to another, in order.
+  /// Visits a range's changes of exported kinds after one number and up to another. Those of one
+  /// record are in order.
   ///
   /// @param aborted receives the aborted changes instead, without their values
-  void forEach(long after, long last, Consumer<Entry> action, Consumer<Entry> aborted) {
+  void forEach(
+      KeyRange keys, long after, long last, Consumer<Entry> action, Consumer<Entry> aborted) {
+    List<Short> buckets =
+        keys.at(BUCKET_LEVEL).stream().map(bucket -> (short) (1 + bucket.index())).toList();
     for (long at = after - after % PERIOD_MICROS; at <= last; at += PERIOD_MICROS) {
-      BoundStatement read = range.bind(partition(at), (short) 0, hex(after + 1), hex(last + 1));
-      for (Row row : cql.rows(read.setPageSize(PAGE))) {
-        String[] id = Objects.requireNonNull(row.getString("id")).split("/", 4);
-        ByteBuffer value = row.getByteBuffer("json");
-        byte[] json = value == null || !value.hasRemaining() ? null : ByteUtils.getArray(value);
-        (value == null ? aborted : action)
-            .accept(new Entry(HexFormat.fromHexDigitsToLong(id[0]), id[2], id[3], json));
+      for (List<Short> some :
+          after >= switchNumber ? List.of(buckets) : List.of(List.of((short) 0), buckets)) {
+        for (Row row :
+            cql.rows(
+                range.bind(partition(at), some, hex(after + 1), hex(last + 1)).setPageSize(PAGE))) {
+          String[] id = Objects.requireNonNull(row.getString("id")).split("/", 4);
+          ByteBuffer value = row.getByteBuffer("json");
+          byte[] json = value == null || !value.hasRemaining() ? null : ByteUtils.getArray(value);
+          if (keys.contains(KeyRange.keyOf(id[3]))) {
+            (value == null ? aborted : action)
+                .accept(new Entry(HexFormat.fromHexDigitsToLong(id[0]), id[2], id[3], json));
+          }
+        }
       }
     }
+  }
+
+  private short bucket(Entry entry) {
+    return (short)
+        (isAfterSwitch(entry.number())
+            ? 1 + KeyRange.of(KeyRange.keyOf(entry.id()), BUCKET_LEVEL).index()
+            : 0);
   }
 
   private static short bucket(String id) {

@@ -15,6 +15,7 @@ import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinRequest;
 import dev.pinfold.model.RequestChange;
 import dev.pinfold.model.RequestId;
+import dev.pinfold.pins.KeyRange;
 import dev.pinfold.pins.PinStore.PinChange;
 import dev.pinfold.pins.RequestEvent;
 import dev.pinfold.pins.rules.RequestEventRules;
@@ -47,9 +48,9 @@ record RequestEventReader(
   private record Unnamed(RequestEvent event, Stored state) {}
 
   /// See [dev.pinfold.pins.PinStore#requestEvents].
-  RequestEvent.Page after(long position, int max) {
+  RequestEvent.Page after(KeyRange owners, long position, int max) {
     int wanted = Math.min(max, CHANGES_MAX);
-    FeedReader.Entries page = feed.entries(position, wanted);
+    FeedReader.Entries page = feed.entries(owners, position, wanted);
     List<Entry> entries = page.entries();
     List<Stored> before = readAll(entries, entry -> before(entry.change()));
     List<Stored> after = after(entries, before);
@@ -64,8 +65,9 @@ record RequestEventReader(
       if (isCommand(change, before.get(i), state)) {
         new RequestEventRules(
                 change.number(), change.at(), change.cid(), state.pin(), entries.get(i).events())
-            .eventsOf(RequestChange.between(before.get(i).pin(), state.pin()))
-            .forEach(event -> events.add(new Unnamed(event, state)));
+            .eventsOf(RequestChange.between(before.get(i).pin(), state.pin())).stream()
+                .filter(event -> event.isOf(owners))
+                .forEach(event -> events.add(new Unnamed(event, state)));
       }
       last = change.number();
     }
@@ -98,21 +100,21 @@ record RequestEventReader(
 
   /// Returns the state after each change, which is the state before the next change of its pin.
   private List<Stored> after(List<Entry> entries, List<Stored> before) {
-    Map<Cid, PinChange> newest = new HashMap<>();
-    entries.forEach(entry -> newest.put(entry.change().cid(), entry.change()));
-    Map<Cid, Stored> next = new HashMap<>();
-    readAll(List.copyOf(newest.values()), change -> Map.entry(change.cid(), after(change)))
-        .forEach(each -> next.put(each.getKey(), each.getValue()));
-    List<Stored> after = new ArrayList<>();
-    for (int i = entries.size() - 1; i >= 0; i--) {
-      after.add(Objects.requireNonNull(next.put(entries.get(i).change().cid(), before.get(i))));
+    List<PinChange> changes = entries.stream().map(Entry::change).toList();
+    Map<Cid, Map<Long, Stored>> known = new HashMap<>();
+    truth
+        .since(changes)
+        .forEach((cid, state) -> known.put(cid, new HashMap<>(Map.of(state.number(), state))));
+    for (int i = 0; i < changes.size(); i++) {
+      Objects.requireNonNull(known.get(changes.get(i).cid()))
+          .put(before.get(i).number(), before.get(i));
     }
-    return after.reversed();
-  }
-
-  private Stored after(PinChange change) {
-    Stored now = read(change.cid(), Set.of()).stored();
-    return now.number() == change.number() ? now : formerState(change.cid(), change.number());
+    return readAll(
+        changes,
+        change ->
+            Objects.requireNonNullElseGet(
+                Objects.requireNonNull(known.get(change.cid())).get(change.number()),
+                () -> formerState(change.cid(), change.number())));
   }
 
   private Seen read(Cid cid, Set<RequestId> requests) {

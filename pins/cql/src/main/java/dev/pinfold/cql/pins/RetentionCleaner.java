@@ -11,6 +11,7 @@ import dev.pinfold.cql.pins.rows.PinRows.RowKey;
 import dev.pinfold.cql.pins.rows.PrimaryRowReader;
 import dev.pinfold.cql.pins.writers.Numbers;
 import dev.pinfold.cql.session.Cql;
+import dev.pinfold.pins.KeyRange;
 import dev.pinfold.pins.PinEvent;
 import java.time.Instant;
 import java.util.List;
@@ -44,10 +45,10 @@ final class RetentionCleaner {
   }
 
   /// See [dev.pinfold.pins.PinStore#forget].
-  int forget(Instant before, int max) {
+  int forget(KeyRange range, Instant before, int max) {
     int forgotten = 0;
     while (forgotten < max) {
-      List<Forgettable> old = lists.forgettable(before, max - forgotten);
+      List<Forgettable> old = lists.forgettable(range, before, max - forgotten);
       if (old.isEmpty()) {
         break;
       }

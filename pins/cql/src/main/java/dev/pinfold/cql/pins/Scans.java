@@ -15,6 +15,7 @@ import dev.pinfold.cql.session.Cql;
 import dev.pinfold.cql.session.RangeReader;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
+import dev.pinfold.pins.KeyRange;
 import dev.pinfold.pins.PinStore.PinScan;
 import java.math.BigInteger;
 import java.time.Duration;
@@ -154,12 +155,10 @@ final class Scans {
   // ---- pages
 
   /// See [dev.pinfold.pins.PinStore#page].
-  List<Pin> page(@Nullable Cid after, int max) {
+  List<Pin> page(KeyRange range, @Nullable Cid after, int max) {
     List<Pin> pins = new ArrayList<>();
     RangeReader.Cursor<List<Row>> cursor =
-        after == null
-            ? scanner.tokens(Long.MIN_VALUE, Long.MAX_VALUE)
-            : scanner.after(slots.of(after), after);
+        after == null ? scanner.range(range) : scanner.after(range, slots.of(after), after);
     Scan latest = new Scan(cursor, Long.MAX_VALUE);
     while (pins.size() < max) {
       Pin pin = latest.next();

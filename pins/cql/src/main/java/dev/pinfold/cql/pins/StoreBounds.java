@@ -13,7 +13,6 @@ import dev.pinfold.cql.pins.rows.PinRows;
 import dev.pinfold.cql.pins.rows.Slots;
 import dev.pinfold.cql.pins.writers.WriterTable;
 import dev.pinfold.model.PinDigests;
-import java.util.concurrent.TimeUnit;
 
 /// Partitioning constants of the store, for capacity planning.
 public final class StoreBounds {
@@ -65,24 +64,20 @@ public final class StoreBounds {
   /// Duration of the narrowest wide slices, which the directory lists outside the eras.
   public static final double WIDE_SLICE_SECONDS = seconds(Slice.NARROW);
 
-  /// Maximum number of changes in a segment of the feed.
-  public static final int SEGMENT_CHANGES = ChangeLog.SEGMENT_CHANGES;
+  /// Maximum number of one writer's changes in a wide segment of the feed.
+  public static final int SEGMENT_CHANGES = ChangeLog.WIDE_CHANGES;
 
   /// Maximum duration of a segment.
-  public static final long SEGMENT_SECONDS =
-      TimeUnit.MICROSECONDS.toSeconds(ChangeLog.SEGMENT_MICROS);
+  public static final long SEGMENT_SECONDS = ChangeLog.WIDE_LENGTH.toSeconds();
+
+  /// Duration of the segments that follow a full one.
+  public static final double NARROW_SEGMENT_SECONDS = ChangeLog.NARROW_LENGTH.toMillis() / 1e3;
 
   /// Maximum number of events of a CID, before the oldest are deleted.
   public static final int EVENTS = Events.KEPT + Events.TRIM_EVERY;
 
   /// Maximum number of writing nodes.
   public static final int WRITERS = WriterTable.WRITERS_MAX;
-
-  /// Number of partitions for each kind of registry record with one record per owner.
-  public static final int OWNER_BUCKETS = CqlRegistry.BUCKETS;
-
-  /// Number of partitions for the other kinds.
-  public static final int RECORD_BUCKETS = CqlRegistry.BUCKETS_FEW;
 
   /// Number of partitions of the directory of peers.
   public static final int PEER_BUCKETS = Counts.PEER_BUCKETS;
@@ -95,6 +90,9 @@ public final class StoreBounds {
 
   /// Retention of the changes of registry records.
   public static final double LOG_SECONDS = RegistryLog.KEPT_SECONDS;
+
+  /// Number of partitions of those changes in a period.
+  public static final int LOG_BUCKETS = 1 << RegistryLog.BUCKET_LEVEL;
 
   /// Duration of one partition of those changes.
   public static final double LOG_PERIOD_SECONDS = RegistryLog.PERIOD_MICROS / 1e6;

@@ -9,10 +9,16 @@ import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.cql.capacity.Finding.Severity;
 import dev.pinfold.cql.pins.StoreBounds;
-import java.util.Map;
+import dev.pinfold.pins.records.RecordKind;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class CapacityPlanTest {
@@ -78,20 +84,20 @@ class CapacityPlanTest {
     CapacityPlan plan = plan(Demands.of(1e6).placed(10, 1).changing(2, 0, 0, 2));
     assertEquals(6, plan.workload().changes());
     TableLoad feed = table(plan, "feed");
-    assertEquals(6 * 864_000, feed.rows());
-    assertEquals(2 * 240, feed.partitions());
-    assertEquals(3 * 3_600, feed.meanRows());
-    assertEquals(50_000, feed.worstRows());
-    assertEquals(240, table(plan, "feed_segments").worstRows());
+    assertEquals((6 + 3) * 864_000, feed.rows());
+    // Two lanes for the pins and two for the owners, in segments of 4,294 seconds.
+    double segments = 864_000 / 4_294.0;
+    assertEquals(4 * segments, feed.partitions(), EXACT);
+    assertEquals(3 * 4_294, feed.worstRows());
+    assertEquals(segments, table(plan, "feed_segments").worstRows(), EXACT);
   }
 
   @Test
-  void aServerThatWritesMuchFillsSegmentsFaster() {
-    CapacityPlan plan = plan(Demands.of(1e9).placed(10, 1).changing(2e4, 0, 0, 2));
-    TableLoad feed = table(plan, "feed");
-    assertEquals(50_000, feed.meanRows(), EXACT);
-    assertEquals(3e4 * 864_000 / 50_000, table(plan, "feed_segments").worstRows(), EXACT);
-    assertTrue(beyond(plan, Severity.WARNING).contains("feed_segments"));
+  void feed_busyServers_haveNarrowSegments() {
+    CapacityPlan plan =
+        plan(Demands.of(1e9).owners(1e4, 1e5).placed(10, 1).changing(2e4, 0, 0, 64));
+    assertEquals(50_000, table(plan, "feed").worstRows(), EXACT);
+    assertEquals(864_000 / 16.777, table(plan, "feed_segments").worstRows(), EXACT);
   }
 
   @Test
@@ -117,8 +123,8 @@ class CapacityPlanTest {
 
   @Test
   void ownersAreInBuckets() {
-    TableLoad registry = table(plan(Demands.of(1e9).owners(51_200, 1e9)), "registry");
-    assertEquals(3 * 51_200 + 10, registry.rows());
+    TableLoad registry = table(plan(Demands.of(1e9).owners(51_200, 1e9)), "registry.owners");
+    assertEquals(51_200, registry.rows());
     assertEquals(100 + 6 * 10 + 6, registry.worstRows(), EXACT);
   }
 
@@ -151,22 +157,75 @@ class CapacityPlanTest {
   }
 
   @Test
-  void of_aTrillionPins_boundsPartitionsOfPinsButCannotBeOperated() {
+  void of_aTrillionPins_namesTheLimits() {
     CapacityPlan plan =
-        plan(Demands.of(1e12).owners(1e7, 1e11).placed(10_000, 3).changing(20_000, 0.1, 0.5, 40));
-    assertEquals(Set.of("check", "registry.usage"), beyond(plan, Severity.BROKEN));
+        plan(Demands.of(1e12).owners(1e7, 1e11).placed(10_000, 3).changing(20_000, 0.1, 0.5, 0));
+    assertEquals(Set.of("registry.content-packs"), beyond(plan, Severity.BROKEN));
     assertTrue(
         beyond(plan, Severity.WARNING)
-            .containsAll(
-                Set.of(
-                    "backup", "backup size", "change archive", "lost peer", "nodes", "restore")));
-    for (TableLoad table : plan.tables()) {
-      // The index of placements is limited by the size of a peer, which has 300 million pins here.
-      double limit =
-          Map.of("pins_by_peer.placed", 1_200_000, "registry.usage", 240_000)
-              .getOrDefault(table.table(), 200_000);
-      assertTrue(table.worstRows() <= limit, () -> table.table() + ": " + table.worstRows());
+            .containsAll(Set.of("backup-exports", "nodes", "restore", "search")));
+  }
+
+  @Test
+  void tables_everyKindOfRecord_isPlanned() {
+    CapacityPlan plan = plan(Demands.of(1e9));
+    for (RecordKind kind : RecordKind.values()) {
+      TableLoad records = table(plan, "registry." + kind.storedName());
+      assertTrue(records.worstBytes() < 10e6, records::toString);
     }
+    assertEquals(1e9, table(plan, "registry.content-index").partitions());
+  }
+
+  /// The tasks that do not use the CQL store are listed here.
+  @Test
+  void tasks_everyTaskInTheSource_isPlanned() throws IOException {
+    Set<String> missing = new TreeSet<>();
+    Pattern declaration =
+        Pattern.compile(
+            "(new BackupTask|new PeriodicTask|PeriodicTask.every|\\b(?:task|single|divided))\\(\\s*\"([a-z-]+)\"");
+    for (String module :
+        List.of(
+            "pins/core",
+            "pins/cql",
+            "pins/backup",
+            "content",
+            "feeds/core",
+            "feeds/caches",
+            "app/node")) {
+      try (Stream<Path> files = Files.walk(Path.of("../..", module))) {
+        for (Path file :
+            files.filter(each -> each.toString().matches(".*/src/main/.*\\.java")).toList()) {
+          declaration
+              .matcher(Files.readString(file))
+              .results()
+              .map(task ->
+                  (task.group(1).equals("new BackupTask") ? "backup-" : "")
+                      + task.group(2).replaceAll("-$", "-*"))
+              .forEach(missing::add);
+        }
+      }
+    }
+    assertTrue(missing.containsAll(Set.of("tiers", "backup-changes", "feed-*")), missing::toString);
+    plan(Demands.of(1e6)).tasks().forEach(load -> load.tasks().forEach(missing::remove));
+    assertEquals(
+        new TreeSet<>(
+            List.of(
+                "backup-*",
+                "backup-bases",
+                "backup-journal",
+                "backup-verification",
+                "certificates",
+                "checkpoints",
+                "denylist",
+                "index-audit",
+                "key-rotation",
+                "member-alerts",
+                "network-probe",
+                "part-checks",
+                "redis-heartbeat",
+                "redis-invalidations",
+                "start-*")),
+        missing);
   }
 
   @Test
@@ -240,24 +299,26 @@ class CapacityPlanTest {
   }
 
   @Test
-  void maintenance_moreServers_shortensOnlyTheBackup() {
+  void maintenance_moreServers_shortensEveryTask() {
     CapacityPlan two = plan(Demands.of(2e8).changing(10, 0, 0, 2));
     CapacityPlan eight = plan(Demands.of(2e8).changing(10, 0, 0, 8));
-    assertTrue(beyond(two, Severity.WARNING).contains("backup"));
-    assertFalse(beyond(eight, Severity.WARNING).contains("backup"));
-    assertEquals(two.maintenance().restoreSeconds(), eight.maintenance().restoreSeconds());
+    assertTrue(beyond(two, Severity.WARNING).contains("backup-exports"));
+    assertFalse(beyond(eight, Severity.WARNING).contains("backup-exports"));
+    assertEquals(two.maintenance().restoreSeconds() / 4, eight.maintenance().restoreSeconds());
+    assertEquals(
+        two.maintenance().peerRepairSeconds() / 4, eight.maintenance().peerRepairSeconds());
     assertEquals(8 * 365, table(eight, "pin_counts.days").rows());
   }
 
   @Test
-  void of_serversNotGiven_addsThoseForADailyBackupUpToAHundred() {
+  void of_serversNotGiven_addsThoseForADailyBackup() {
     CapacityPlan medium = plan(Demands.of(1e8).changing(10, 0, 0, 0));
     assertEquals(3, medium.workload().servers());
-    assertFalse(beyond(medium, Severity.WARNING).contains("backup"));
+    assertFalse(beyond(medium, Severity.WARNING).contains("backup-exports"));
 
-    CapacityPlan large = plan(Demands.of(1e10).changing(10, 0, 0, 0));
-    assertEquals(2, large.workload().servers());
-    assertTrue(advice(large, "backup").contains("219 servers, which is too many"));
+    CapacityPlan large = plan(Demands.of(1e11).changing(10, 0, 0, 0));
+    assertEquals(1_024, large.workload().servers());
+    assertTrue(advice(large, "backup-exports").contains("increase backup.base-every"));
   }
 
   // ---- findings
@@ -265,19 +326,24 @@ class CapacityPlanTest {
   @Test
   void findings_peersAtTheirMaximum_doNotAdviseMorePeers() {
     Demands demand = Demands.of(1e12);
-    assertTrue(advice(plan(demand.placed(1_000, 3)), "lost peer").contains("add peers"));
+    assertTrue(advice(plan(demand.placed(1_000, 3)), "pins_by_peer.placed").contains("add peers"));
     assertTrue(
         plan(demand.placed(10_000, 3)).findings().stream()
             .noneMatch(finding -> finding.advice().contains("add peers")));
   }
 
   @Test
-  void findings_healthReadsAboveAllOtherStatements_warn() {
-    Demands demand = Demands.of(1e9);
-    assertFalse(
-        beyond(plan(demand.changing(1_000, 0, 0, 8)), Severity.WARNING).contains("health counts"));
+  void tasks_moreServers_divideAllOfThem() {
+    Demands demand = Demands.of(1e7).owners(1e4, 1e3);
     assertTrue(
-        advice(plan(demand.changing(1_000, 0, 0, 40)), "health counts").contains("count-health"));
+        beyond(plan(demand.changing(10_000, 0, 0, 2)), Severity.WARNING)
+            .containsAll(Set.of("pin-health", "tiers", "webhooks", "backup-changes", "feed-*")));
+    assertEquals(
+        List.of(),
+        plan(demand.changing(10_000, 0, 0, 64)).tasks().stream()
+            .filter(load -> load.busiest() > 1)
+            .flatMap(load -> load.tasks().stream())
+            .toList());
   }
 
   private static String advice(CapacityPlan plan, String subject) {

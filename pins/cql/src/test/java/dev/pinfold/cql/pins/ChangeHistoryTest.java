@@ -12,6 +12,7 @@ import dev.pinfold.model.PinSpec;
 import dev.pinfold.model.RequestId;
 import dev.pinfold.pins.Command;
 import dev.pinfold.pins.Command.Observation;
+import dev.pinfold.pins.KeyRange;
 import dev.pinfold.pins.Operation;
 import dev.pinfold.pins.PinImage;
 import dev.pinfold.pins.Submission;
@@ -72,7 +73,7 @@ class ChangeHistoryTest {
   private List<String> linesUpTo(long target) {
     List<String> lines = new CopyOnWriteArrayList<>();
     for (long at = start; at < target; ) {
-      at = store.changeHistory().read(at, target, (line, _) -> lines.add(text(line)));
+      at = store.changeHistory().read(KeyRange.ALL, at, target, (line, _) -> lines.add(text(line)));
     }
     return lines;
   }
@@ -140,6 +141,8 @@ class ChangeHistoryTest {
 
   @Test
   void read_insertAnnouncedButNotSent_endsWithoutTheRecord() {
+    // The first change also reads the time of the upgrade.
+    store.registry().put("tokens", "b", new byte[] {'1'});
     cql.severAfter(3);
     assertThrows(
         ProblemException.class, () -> store.registry().put("tokens", "a", new byte[] {'1'}));
@@ -160,7 +163,7 @@ class ChangeHistoryTest {
   @Test
   void read_earlierRemovalCompletesDuringItsRetry_endsWithoutTheRecord() {
     store.registry().put("tokens", "a", new byte[] {'1'});
-    short bucket = CqlRegistry.bucket("tokens", "a");
+    short bucket = RecordLayout.of("tokens").place("a").bucket();
     String earlier = "DELETE FROM registry WHERE kind = ? AND bucket = ? AND id = ? IF EXISTS";
     store
         .registry()
@@ -228,7 +231,7 @@ class ChangeHistoryTest {
         "changes_gone",
         assertThrows(
                 ProblemException.class,
-                () -> store.changeHistory().read(old, old + 1, (_, _) -> {}))
+                () -> store.changeHistory().read(KeyRange.ALL, old, old + 1, (_, _) -> {}))
             .problem()
             .code());
   }

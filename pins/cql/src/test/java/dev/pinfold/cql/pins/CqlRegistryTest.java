@@ -12,8 +12,11 @@ import dev.pinfold.pins.rules.RetryPolicy;
 import dev.pinfold.pins.testkit.RegistryContract;
 import java.lang.reflect.Proxy;
 import java.time.Clock;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -47,6 +50,30 @@ class CqlRegistryTest extends RegistryContract {
       other.registry().remove("jobs", "a");
       assertEquals(Set.of(), store.registry().list("jobs", "", 9).keySet());
     }
+  }
+
+  @Test
+  void list_packsInOrderedPartitions_returnsEachOnceInOrder() {
+    Random random = new Random(129);
+    TreeSet<String> ids = new TreeSet<>(List.of("-", "000", "002", "0020", "ffe", "fff0", "z"));
+    for (int i = 0; i < 60; i++) {
+      ids.add("%08x".formatted(random.nextInt()));
+      ids.add("7a1%05x".formatted(random.nextInt(1 << 20)));
+    }
+    ids.forEach(id -> store.registry().put("content-packs", id, new byte[] {'1'}));
+    for (int page : new int[] {1, 25, 500}) {
+      List<String> listed = new ArrayList<>();
+      while (listed.addAll(
+          store
+              .registry()
+              .list("content-packs", listed.isEmpty() ? "" : listed.getLast(), page)
+              .keySet())) {
+        assertEquals(0, listed.size() < ids.size() ? listed.size() % page : 0);
+      }
+      assertEquals(List.copyOf(ids), listed);
+    }
+    assertEquals(
+        ids.subSet("7a", "7b"), store.registry().list("content-packs", "7a", "", 500).keySet());
   }
 
   @Test

@@ -33,6 +33,7 @@ import dev.pinfold.model.Requests;
 import dev.pinfold.pins.Command;
 import dev.pinfold.pins.Command.Observation;
 import dev.pinfold.pins.Findings;
+import dev.pinfold.pins.KeyRange;
 import dev.pinfold.pins.Operation;
 import dev.pinfold.pins.Outcome;
 import dev.pinfold.pins.PinImage;
@@ -239,7 +240,10 @@ class RequestPagesTest {
     store.changeHistory().writePin(CID, exported, backup::writeBytes);
     backup.writeBytes(BackupLines.trailer(2));
     for (long at = exported; at < target; ) {
-      at = store.changeHistory().read(at, target, (line, _) -> backup.writeBytes(line));
+      at =
+          store
+              .changeHistory()
+              .read(KeyRange.ALL, at, target, (line, _) -> backup.writeBytes(line));
     }
     assertTrue(backup.toString(UTF_8).contains("{\"delta\""));
     close();

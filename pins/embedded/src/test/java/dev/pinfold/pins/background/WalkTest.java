@@ -22,6 +22,7 @@ import dev.pinfold.pins.Allocator;
 import dev.pinfold.pins.Command;
 import dev.pinfold.pins.ForwardingPinStore;
 import dev.pinfold.pins.HandClock;
+import dev.pinfold.pins.KeyRange;
 import dev.pinfold.pins.Outcome;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.Registry;
@@ -42,7 +43,6 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -178,9 +178,9 @@ class WalkTest {
 
   @Test
   void step_twoRanges_divideThePinsAndTheChanges() {
-    int middle = KeyRange.ALL.end() / 2;
+
     List<FeedFollower<Pin>> followers =
-        Stream.of(new KeyRange(0, middle), new KeyRange(middle, KeyRange.ALL.end()))
+        KeyRange.ALL.at(1).stream()
             .map(range -> new FeedFollower<>(store, range, walk(range), clock))
             .toList();
     follow(followers.getFirst());
@@ -199,15 +199,13 @@ class WalkTest {
     Set<Cid> failing = new HashSet<>(Set.of(poisoned));
     Walk<Pin> walk = walk(KeyRange.ALL);
     PeriodicTask task =
-        task(
-            () ->
-                walk.step(
-                    pins -> {
-                      if (pins.stream().anyMatch(pin -> failing.contains(pin.cid()))) {
-                        throw new IllegalStateException("poisoned");
-                      }
-                      visit(pins);
-                    }));
+        task(() ->
+            walk.step(pins -> {
+              if (pins.stream().anyMatch(pin -> failing.contains(pin.cid()))) {
+                throw new IllegalStateException("poisoned");
+              }
+              visit(pins);
+            }));
     runUntilIdle(task);
 
     assertEquals(PINS - 1, Set.copyOf(visited).size());
@@ -231,14 +229,11 @@ class WalkTest {
     Walk<Pin> walk = walk(KeyRange.ALL);
     AtomicInteger calls = new AtomicInteger();
     runUntilIdle(
-        task(
-            () ->
-                walk.step(
-                    _ -> {
-                      calls.incrementAndGet();
-                      throw new ProblemException(
-                          Problem.of(Problem.Kind.UNAVAILABLE, "down", "down"));
-                    })));
+        task(() ->
+            walk.step(_ -> {
+              calls.incrementAndGet();
+              throw new ProblemException(Problem.of(Problem.Kind.UNAVAILABLE, "down", "down"));
+            })));
     assertEquals(1, calls.get());
 
     finish(walk);

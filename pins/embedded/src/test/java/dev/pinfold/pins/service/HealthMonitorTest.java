@@ -15,12 +15,15 @@ import dev.pinfold.model.RequestId;
 import dev.pinfold.pins.Allocator;
 import dev.pinfold.pins.Command;
 import dev.pinfold.pins.ForwardingPinStore;
+import dev.pinfold.pins.KeyRange;
 import dev.pinfold.pins.Outcome;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.PinStore.PinPage;
+import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.Submission;
 import dev.pinfold.pins.Topology;
 import dev.pinfold.pins.background.Pacer;
+import dev.pinfold.pins.background.Ranges;
 import dev.pinfold.pins.health.HealthMonitor;
 import dev.pinfold.pins.health.PinHealth;
 import java.nio.file.Path;
@@ -124,7 +127,16 @@ class HealthMonitorTest {
     stage.store.apply(commands).forEach(Outcome::orThrow);
     commands.replaceAll(want -> Submission.of(new Command.Verify(want.command().cid(), "a", true)));
     stage.store.apply(commands).forEach(Outcome::orThrow);
-    monitor = new HealthMonitor(new ObservedStore(), () -> counted, () -> topology, stage.clock);
+    PinStore observed = new ObservedStore();
+    Registry registry = stage.registry;
+    monitor =
+        new HealthMonitor(
+            observed,
+            registry,
+            new Ranges(observed, registry, stage.clock),
+            () -> counted,
+            () -> topology,
+            stage.clock);
     monitor.configure(directory, cached);
     assertEquals(pins, count(PinHealth.HEALTHY));
   }
@@ -198,9 +210,8 @@ class HealthMonitorTest {
 
   private static Topology racks(Map<String, String> racks) {
     Map<String, Topology.Node> nodes = new HashMap<>();
-    racks.forEach(
-        (peer, rack) ->
-            nodes.put(peer, new Topology.Node(Map.of("rack", rack), true, false, false)));
+    racks.forEach((peer, rack) ->
+        nodes.put(peer, new Topology.Node(Map.of("rack", rack), true, false, false)));
     return new Topology(nodes, List.of("rack"), Map.of());
   }
 
@@ -225,7 +236,7 @@ class HealthMonitorTest {
 
     failure = new ProblemException(Problem.of(Problem.Kind.NOT_FOUND, "changes_gone", "gone"));
     monitor.step();
-    assertThrows(ProblemException.class, () -> monitor.isUnavailable(Stage.cid(0)));
+    assertThrows(ProblemException.class, () -> monitor.isUnavailable(KeyRange.ALL, Stage.cid(0)));
     assertEquals(3, count(PinHealth.HEALTHY));
 
     failure = new IllegalStateException();

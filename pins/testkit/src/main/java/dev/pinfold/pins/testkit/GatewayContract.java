@@ -11,6 +11,7 @@ import dev.pinfold.model.Cid;
 import dev.pinfold.model.PinRequest;
 import dev.pinfold.model.PinSpec;
 import dev.pinfold.pins.Command;
+import dev.pinfold.pins.KeyRange;
 import dev.pinfold.pins.MovablePinStore;
 import dev.pinfold.pins.ReadCache;
 import dev.pinfold.pins.access.AccessDecision.Grant;
@@ -376,10 +377,9 @@ abstract class GatewayContract extends ContractSection {
     List<String> sent = new ArrayList<>();
     services
         .quotaEvents()
-        .listenToEgress(
-            (_, _) -> {
-              throw new IllegalStateException("the warning is lost");
-            });
+        .listenToEgress((_, _) -> {
+          throw new IllegalStateException("the warning is lost");
+        });
     Supplier<Set<String>> alerts =
         () ->
             new EgressWarnings(registry)
@@ -392,9 +392,8 @@ abstract class GatewayContract extends ContractSection {
     assertThrows(IllegalStateException.class, meter::flush);
     services
         .quotaEvents()
-        .listenToEgress(
-            (owner, warning) ->
-                sent.add(owner.name() + " " + warning.level() + " " + warning.used()));
+        .listenToEgress((owner, warning) ->
+            sent.add(owner.name() + " " + warning.level() + " " + warning.used()));
     meter.flush();
     read(A, 19);
     meter.flush();
@@ -499,7 +498,7 @@ abstract class GatewayContract extends ContractSection {
       if (store instanceof MovablePinStore movable) {
         movable.awaitSettled();
       }
-      AccessCleanup cleanup = new AccessCleanup(store, registry, clock);
+      AccessCleanup cleanup = new AccessCleanup(store, registry, KeyRange.ALL, clock);
       while (cleanup.step()) {
         // Each call reads one page.
       }

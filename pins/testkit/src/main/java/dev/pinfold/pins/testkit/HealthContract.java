@@ -14,7 +14,9 @@ import dev.pinfold.pins.Command;
 import dev.pinfold.pins.Command.Observation;
 import dev.pinfold.pins.MovablePinStore;
 import dev.pinfold.pins.PinStore;
+import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.Topology;
+import dev.pinfold.pins.background.Ranges;
 import dev.pinfold.pins.health.HealthMonitor;
 import dev.pinfold.pins.health.PinHealth;
 import java.nio.file.Path;
@@ -97,8 +99,15 @@ abstract class HealthContract extends ContractSection {
   }
 
   private HealthMonitor monitor(long cached) {
+    Registry registry = new MemoryRegistry();
     HealthMonitor monitor =
-        new HealthMonitor(store, () -> Set.copyOf(counted), () -> Topology.NONE, clock);
+        new HealthMonitor(
+            store,
+            registry,
+            new Ranges(store, registry, clock),
+            () -> Set.copyOf(counted),
+            () -> Topology.NONE,
+            clock);
     monitor.configure(scratch, cached);
     return monitor;
   }
@@ -157,11 +166,9 @@ abstract class HealthContract extends ContractSection {
     }
     long last =
         pins.stream()
-            .filter(
-                pin ->
-                    holds(pin, "p")
-                        && counted.stream()
-                            .noneMatch(peer -> !peer.equals("p") && holds(pin, peer)))
+            .filter(pin ->
+                holds(pin, "p")
+                    && counted.stream().noneMatch(peer -> !peer.equals("p") && holds(pin, peer)))
             .count();
     assertEquals(new PinStore.Tally(last, true), monitors.getFirst().lastReplicas("p"));
   }

@@ -104,6 +104,24 @@ abstract class LedgerContract extends ContractSection {
   }
 
   @Test
+  void closeDays_onlySomeOwnersClosedInTheFuture_reopensTheirDays() {
+    RequestId id = want(1);
+    services.owners().create("bob", Quota.UNLIMITED);
+    ledger.closeDays(() -> false);
+    clock.advance(OFFSET);
+    ledger.closeDays(() -> registry.get("usage", "2026-03/" + alice.number()) != null);
+    assertEquals(FIRST, ledger.progress().firstOpen());
+
+    clock.advance(OFFSET.negated());
+    ledger.closeDays(() -> false);
+    assertEquals(Set.of("usage_days_reopened"), ledger.alerts().keySet());
+    runHours(2);
+    services.pins().release(alice, List.of(Withdrawal.of(Samples.v1(1), id))).getFirst().orThrow();
+    runHours(4 * 24);
+    assertEquals(List.of(2L), pinHours());
+  }
+
+  @Test
   void aChangeDatedToTheFutureCountsOnceFromTheDayOfTheCorrection() {
     jump(OFFSET);
     want(1);

@@ -7,6 +7,7 @@ import dev.pinfold.model.PinSpec;
 import dev.pinfold.model.PlacementNotes;
 import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.model.Tier;
+import dev.pinfold.pins.KeyRange;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.TierPolicy;
@@ -88,7 +89,7 @@ class TierMovesTest {
     fleet.run(30);
     cids.forEach(cid -> assertOnAfter(0, cid, "c1", "c2"));
     assertEquals(20, fleet.copied);
-    assertEquals(Map.of(), RecordKind.TIER_DUE.list(registry, "", 1));
+    assertEquals(Map.of(), RecordKind.TIER_REMINDERS.scan(registry, KeyRange.ALL, null).records());
   }
 
   @ParameterizedTest

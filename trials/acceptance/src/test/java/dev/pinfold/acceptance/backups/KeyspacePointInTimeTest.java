@@ -20,6 +20,7 @@ import dev.pinfold.backup.Export;
 import dev.pinfold.backup.ExportJob;
 import dev.pinfold.backup.targets.DirectoryTarget;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -38,6 +39,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -273,6 +275,41 @@ class KeyspacePointInTimeTest {
     }
   }
 
+  private static Programs.Ended run(List<String> command) throws Exception {
+    return PinfoldCommand.run(command.toArray(String[]::new)).orFail();
+  }
+
+  /// Runs three shares. One is killed while it waits for the others, and is then repeated.
+  private List<Programs.Ended> runInShares(List<String> command) throws Exception {
+    List<List<String>> shares =
+        Stream.of("1/3", "2/3", "3/3")
+            .map(share -> Stream.concat(command.stream(), Stream.of("--share=" + share)).toList())
+            .toList();
+    Path log = directory.resolve("killed.log");
+    Process killed =
+        PinfoldCommand.of(shares.get(1))
+            .redirectErrorStream(true)
+            .redirectOutput(log.toFile())
+            .start();
+    try {
+      Await.until(
+          "the share waits",
+          () -> Files.readString(log),
+          text -> text.contains("waiting for the shares") || !killed.isAlive());
+      assertTrue(killed.isAlive(), Files.readString(log));
+    } finally {
+      killed.destroyForcibly().waitFor();
+    }
+    try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      List<Programs.Ended> results = new ArrayList<>();
+      for (Future<Programs.Ended> result :
+          shares.stream().map(share -> threads.submit(() -> run(share))).toList()) {
+        results.add(result.get());
+      }
+      return results;
+    }
+  }
+
   private ServerProcess restore(Instant at, List<String> store) throws Exception {
     Path data = directory.resolve("restored-" + store.size());
     List<String> command =
@@ -285,8 +322,10 @@ class KeyspacePointInTimeTest {
                 "--check",
                 "--json"));
     command.addAll(store);
-    Programs.Ended ended = PinfoldCommand.run(command.toArray(String[]::new)).orFail();
-    assertTrue(ended.output().contains("\"moment\":\"" + at + "\""), ended::toString);
+    for (Programs.Ended ended : store.isEmpty() ? List.of(run(command)) : runInShares(command)) {
+      assertTrue(ended.output().contains("\"moment\":\"" + at + "\""), ended::toString);
+    }
+
     return ServerProcess.start("pitr-restored", data, store.toArray(String[]::new));
   }
 }

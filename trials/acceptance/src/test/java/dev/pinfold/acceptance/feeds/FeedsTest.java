@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.pinfold.acceptance.fixtures.Await;
 import dev.pinfold.acceptance.fixtures.Cids;
+import dev.pinfold.acceptance.fixtures.Http;
 import dev.pinfold.acceptance.fixtures.Machines;
 import dev.pinfold.acceptance.fixtures.ObjectStore;
 import dev.pinfold.acceptance.fixtures.OnCql;
@@ -17,6 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -168,6 +170,61 @@ class FeedsTest {
     }
   }
 
+  @Test
+  void parts_twoServersOfAKeyspace_divideTheRowsAndSurviveAKill() throws Exception {
+    try (SystemProcess search = Systems.openSearch(false)) {
+      List<String> keys =
+          List.of(
+              "feeds.found.to=opensearch",
+              "feeds.found.url=" + search.url("http", ""),
+              "feeds.found.heartbeat=1s",
+              "feeds.found.parts=4",
+              "search.index=never",
+              "search.feed=found");
+      String[] options = OnCql.options(0, "feed_parts", options(keys, "--store", "cql"));
+      try (ServerProcess one = ServerProcess.start("parts-one", directory.resolve("one"), options);
+          ServerProcess two = ServerProcess.start("parts-two", directory.resolve("two"), options)) {
+        Await.until(
+            "the second server has ranges",
+            () -> two.log().matches("(?s).*of the ranges \\[\\d.*"));
+        change(two, 0);
+        assertFound(one);
+        change(one, 1);
+        one.kill();
+        change(two, 2);
+        assertFound(two);
+        Http engine = Http.at(search.url("http", ""));
+        Await.until(
+            "each pin is in one part",
+            () -> engine.get("/pinfold_*of4/_count").json().path("count").asInt(),
+            count -> count == names.size());
+        for (int part = 1; part <= 4; part++) {
+          assertTrue(
+              engine.get("/pinfold_" + part + "of4/_count").json().path("count").asInt() > 0);
+          PinfoldCommand.run(
+                  "feed",
+                  "check",
+                  "found-" + part + "of4",
+                  "--admin",
+                  two.admin().base().toString())
+              .expect(0);
+        }
+      }
+    }
+  }
+
+  private void assertFound(ServerProcess server) throws Exception {
+    Await.until(
+        "the search finds all pins",
+        () -> {
+          Http.Answer response = server.admin().get("/v1/search?q=round&limit=500");
+          return response.status() == 200
+              ? Set.copyOf(response.json().findValuesAsText("cid"))
+              : Set.of();
+        },
+        names.keySet()::equals);
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"embedded", "cql"})
   void theIndexBeginsWhenItIsOfUse(String store) throws Exception {
@@ -175,9 +232,8 @@ class FeedsTest {
         Files.write(
             directory.resolve("state.json"),
             IntStream.range(0, 10_000)
-                .mapToObj(
-                    i ->
-                        "{\"cid\": \"" + Cids.of("n" + i) + "\", \"name\": \"Part-" + i + ".car\"}")
+                .mapToObj(i ->
+                    "{\"cid\": \"" + Cids.of("n" + i) + "\", \"name\": \"Part-" + i + ".car\"}")
                 .toList());
     try (ServerProcess server =
         ServerProcess.start(

@@ -39,6 +39,7 @@ public final class CqlBenchmark {
       case UPSERT -> new UpsertPart(plan, ring, report).run();
       case CONDITIONAL -> new ConditionalPart(plan, ring, report).run();
       case SCALE_OUT -> new ScaleOutPart(plan, ring, report).run();
+      case RANGES -> new RangesPart(plan, ring, report).run();
       case COST -> new CostPart(plan, ring, report).run();
       case BATCH_COST -> new CostPart(plan, ring, report).runBatches();
     }

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// @param nodes the size of the ring; each row has at most three replicas
 /// @param rounds the number of rounds per variant
 /// @param pins the number of pins in a round of the parts `cost` and `batch-cost`
+/// @param servers the most servers of the part `ranges`
 /// @param optimized whether the nodes use the optimizing compiler
 /// @param heapMegabytes the heap of each node
 /// @param baseline the jar of another build for the part `cost`, or null
@@ -25,6 +26,7 @@ record Plan(
     int nodes,
     int rounds,
     int pins,
+    int servers,
     boolean quick,
     boolean json,
     boolean optimized,
@@ -35,11 +37,12 @@ record Plan(
       """
       Usage: ./dev bench-cql [OPTIONS] [PART...]
 
-      Parts: upsert conditional scale-out cost batch-cost (default: all).
+      Parts: upsert conditional scale-out cost batch-cost ranges (default: all).
         --nodes N      Cassandra nodes (3); 1 starts faster, but is less representative
         --rounds N     rounds per comparison (5; with --quick 3)
         --quick        a short smoke test with small data sets
         --pins N       pins in a round of cost or batch-cost (4,000; with --quick 400)
+        --servers N    the most servers in the part ranges (4), whose keyspace has --pins pins
         --baseline JAR pinfold.jar of another checkout or package, which the part cost also measures
         --c1           run the nodes without the optimizing compiler, whose warm-up distorts short runs
         --heap MB      heap of each node; with a small one, flushes and compactions distort short runs
@@ -57,7 +60,8 @@ record Plan(
     CONDITIONAL,
     SCALE_OUT,
     COST,
-    BATCH_COST;
+    BATCH_COST,
+    RANGES;
 
     @Override
     public String word() {
@@ -75,6 +79,7 @@ record Plan(
     boolean json = false;
     String baseline = null;
     int nodes = 3;
+    int servers = 4;
     int heap = RingOptions.defaults().heapMegabytes();
     int rounds = quick ? 3 : 5;
     while (!words.isEmpty()) {
@@ -84,6 +89,7 @@ record Plan(
         case "--json" -> json = true;
         case "--baseline" -> baseline = file(word, words);
         case "--pins" -> pins = number(word, words, PINS_MAX);
+        case "--servers" -> servers = number(word, words, NODES_MAX);
         case "--heap" -> heap = number(word, words, HEAP_MEGABYTES_MAX);
         case "--nodes" -> nodes = number(word, words, NODES_MAX);
         case "--rounds" -> rounds = number(word, words, ROUNDS_MAX);
@@ -95,6 +101,7 @@ record Plan(
         nodes,
         rounds,
         pins,
+        servers,
         quick,
         json,
         optimized,

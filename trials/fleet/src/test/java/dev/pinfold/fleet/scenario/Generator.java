@@ -14,8 +14,8 @@ import java.util.stream.Stream;
 ///
 /// In a template, `x|y` is a random choice. `$p` and `$q` are two hosts, `$c` and `$d` two DAGs,
 /// `$block` is a block of `$c`, `$factor` a minimum and maximum, and `$time` a number of seconds.
-/// `$owner` is an owner, `$rack` a rack, and `$quota` and `$size` are numbers of bytes.
-/// Each seed uses only some of the episodes, so that it repeats and combines them.
+/// `$owner` is an owner, `$rack` a rack, and `$quota` and `$size` are numbers of bytes. Each seed
+/// uses only some of the episodes, so that it repeats and combines them.
 public final class Generator {
   /// Selects the episodes of a seed.
   public enum Profile {
@@ -177,6 +177,15 @@ public final class Generator {
           "wait 70; read $c; wait 0.02|0.2|1; power-off|wipe $p; start $p",
           "wait 70; read $c; failover 0|60");
 
+  /// The episodes of the seeds with several servers.
+  private static final List<String> RANGE_EPISODES =
+      List.of(
+          "add-server",
+          "add-server; wait $time; kill-server",
+          "add-server; wait 20|45; stall-server 5|20|70|150",
+          "add-server; wait 45; destroy $p; wait 45|100; stall-server 70; kill-server",
+          "add-server; wait 45; move $c $p; wait 0.02|0.2|1; stall-server 20|70");
+
   /// The episodes of the seeds with a tracked name.
   private static final List<String> TRACKING_EPISODES =
       List.of(
@@ -249,6 +258,9 @@ public final class Generator {
       // The set-up requests all contents except the first.
       steps.addAll(
           generator.expand(UNFETCHABLE.replace("$c", generator.contents.getFirst().name())));
+    }
+    if (steps.contains("set servers 2")) {
+      generator.insert(RANGE_EPISODES, episodes);
     }
     steps.addAll(episodes);
     return new Scenario(seed, steps);

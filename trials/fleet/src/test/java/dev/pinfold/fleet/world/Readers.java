@@ -3,6 +3,7 @@ package dev.pinfold.fleet.world;
 import dev.pinfold.fleet.kubo.Block;
 import dev.pinfold.fleet.scenario.Violation;
 import dev.pinfold.model.Cid;
+import dev.pinfold.pins.KeyRange;
 import dev.pinfold.pins.access.AccessDecision;
 import dev.pinfold.pins.access.EgressMeter;
 import dev.pinfold.pins.access.EgressRecorder;
@@ -74,6 +75,7 @@ final class Readers {
 
   /// The bytes that each owner number must be billed.
   private Map<Integer, Long> expected = new TreeMap<>();
+
   private Map<Integer, Long> backup = Map.of();
 
   Readers(World world, long seed) {
@@ -143,7 +145,8 @@ final class Readers {
 
   private void cleanUp() {
     AccessCleanup cleanup =
-        new AccessCleanup(services().store(), services().registry(), services().clock());
+        new AccessCleanup(
+            services().store(), services().registry(), KeyRange.ALL, services().clock());
     while (cleanup.step()) {
       // Each call reads one page.
     }

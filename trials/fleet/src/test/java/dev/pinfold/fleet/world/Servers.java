@@ -61,6 +61,9 @@ final class Servers {
   static final Duration HEARTBEAT = Duration.ofSeconds(10);
   private static final long CLOCK_ERROR_MIN = 10 * Scheduler.SECOND;
 
+  /// Six renewals of the ranges, at the simulation's slowest poll.
+  private static final long TAKEOVER = 48 * Scheduler.SECOND;
+
   /// The documented error of a clock that does not count as a jump.
   private static final long CLOCK_TOLERANCE = 60 * Scheduler.SECOND;
 
@@ -121,6 +124,9 @@ final class Servers {
   private long clockSetAt;
   private long clockChangedAt;
   private @Nullable Instant backedUp;
+
+  /// A further server of a shared store, which only does background work.
+  private @Nullable SimulatedProcess extra;
 
   Servers(World world) {
     this.world = world;
@@ -186,6 +192,7 @@ final class Servers {
             "cluster",
             Priority.NORMAL,
             null);
+    services.ranges().setName(process.name());
     services.pins().filter(world.takedowns);
     services.peers().defineClasses(StorageClasses.definitions());
     services
@@ -382,6 +389,35 @@ final class Servers {
     start();
   }
 
+  void addServer() {
+    if (extra == null && settings.servers() > 1) {
+      SimulatedProcess process = new ServerProcess("server" + (settings.servers() + 1));
+      extra = process;
+      process.call(() -> boot(process));
+      wereDown(TAKEOVER);
+    }
+  }
+
+  /// Suspends the further server, which may then continue with ranges that it has lost.
+  void stallServer(long nanos) {
+    SimulatedProcess process = extra;
+    if (process != null) {
+      process.suspend();
+      wereDown(Math.min(nanos, TAKEOVER));
+      scheduler.sleep(nanos);
+      process.resume();
+      wereDown(TAKEOVER);
+    }
+  }
+
+  void killServer() {
+    if (extra != null) {
+      extra.kill();
+      extra = null;
+      wereDown(TAKEOVER);
+    }
+  }
+
   /// Extends the times within which a running server must learn of a change.
   void wereDown(long nanos) {
     disturbedAt = scheduler.now();
@@ -392,6 +428,7 @@ final class Servers {
   private void kill() {
     running.forEach(server -> server.process.kill());
     running.clear();
+    killServer();
   }
 
   void close() {

@@ -120,6 +120,9 @@ final class Steps {
       case "clock" -> servers.setClock(nanos());
       case "store-outage" -> world.storeOutages.run(word().equals("hang"), nanos());
       case "failover" -> servers.failOver(nanos());
+      case "add-server" -> servers.addServer();
+      case "stall-server" -> servers.stallServer(nanos());
+      case "kill-server" -> servers.killServer();
       case "backup" -> {
         servers.backUp();
         clients.backUp();
@@ -131,21 +134,20 @@ final class Steps {
         world.site.backUp();
       }
       case "restore" ->
-          servers.restore(
-              () -> {
-                world.contentBackups.reappear();
-                world.contentBackups.strangers.restored();
-                clients.restore();
-                world.accounts.restore();
-                world.readers.restore();
-                world.classes.restore();
-                world.tiers.restore();
-                world.site.restore();
-                world.takedowns.restored();
-                world.uploader.restored();
-                world.convergence.restored();
-                world.hosts.values().forEach(host -> host.space.restored());
-              });
+          servers.restore(() -> {
+            world.contentBackups.reappear();
+            world.contentBackups.strangers.restored();
+            clients.restore();
+            world.accounts.restore();
+            world.readers.restore();
+            world.classes.restore();
+            world.tiers.restore();
+            world.site.restore();
+            world.takedowns.restored();
+            world.uploader.restored();
+            world.convergence.restored();
+            world.hosts.values().forEach(host -> host.space.restored());
+          });
       case "target-down" -> world.contentBackups.target.down = true;
       case "target-up" -> world.contentBackups.target.down = false;
       case "unmount-target" -> world.contentBackups.vanish();

@@ -14,6 +14,7 @@ import dev.pinfold.cli.command.OutputFile;
 import dev.pinfold.cli.command.Progress;
 import dev.pinfold.cli.command.StageProgress;
 import dev.pinfold.cli.server.NodeOptions;
+import dev.pinfold.cli.server.ShareOption;
 import dev.pinfold.cql.pins.load.LoadOptions;
 import dev.pinfold.http.admin.transfer.LocalImport;
 import dev.pinfold.http.exchange.ClusterLine;
@@ -21,6 +22,7 @@ import dev.pinfold.node.Load;
 import dev.pinfold.node.config.NodeConfig;
 import dev.pinfold.node.config.value.StoreKind;
 import dev.pinfold.pins.BulkLoad;
+import dev.pinfold.pins.Share;
 import dev.pinfold.pins.service.Owner;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -50,6 +52,7 @@ import picocli.CommandLine.Parameters;
       "  pinfold load state.json --config pinfold-server/pinfold.yaml",
       "  pinfold load --pinned state.json.gz --data /srv/pinfold",
       "  pinfold load --store cql --cql-hosts db1 state.json",
+      "  pinfold load --store cql --share 2/8 state.json",
       "  pinfold load --store cql --sstables out --cassandra /opt/cassandra state.json",
       "Accepts the same files as \"pinfold import\". No server starts on the store until the load"
           + " has finished. Run the same command again to resume an interrupted load, unless it"
@@ -64,6 +67,7 @@ public final class LoadCommand implements Callable<Integer> {
   @Mixin CommonOptions common = new CommonOptions();
   @Mixin NodeOptions node = new NodeOptions();
   @Mixin ImportOptions lines = new ImportOptions();
+  @Mixin ShareOption shares = new ShareOption();
 
   @Parameters(
       paramLabel = "FILE",
@@ -133,20 +137,22 @@ public final class LoadCommand implements Callable<Integer> {
     files.forEach(Input::requireFile);
     NodeConfig config = node.read();
     ClusterLine.Overrides overrides = lines.overrides();
+    Share share = shares.share(config.store() == StoreKind.CQL);
     common.interruption().watch();
     try (OutputFile written = lines.openRefused()) {
       ImportReport report = new ImportReport(common.output(), written);
       Load.run(
           config,
-          source(),
+          source(share),
           pinned,
           sstables(config),
+          share,
           (services, load) -> {
             String name = Objects.requireNonNullElse(lines.owner, config.cluster().owner());
             Owner owner = services.owners().ensure(name);
             LocalImport into = new LocalImport(services, owner, overrides, lines.nameFrom);
             if (readAll(into, load, report)) {
-              finish(load, config);
+              finish(load, config, share);
             } else {
               isWhole = false;
               note("no_pins", "the input contains no pins, so no store was created");
@@ -185,14 +191,17 @@ public final class LoadCommand implements Callable<Integer> {
         .allMatch(file -> !file.equals(Input.STANDARD) && Files.isRegularFile(Path.of(file)));
   }
 
-  /// Identifies the input and options. A resumed load must match this string.
-  private String source() throws IOException {
+  /// Identifies the input and options. A resumed load must match this string, and so must all
+  /// shares, which may have their own copies of the files.
+  private String source(Share share) throws IOException {
     StringJoiner source = new StringJoiner(", ");
     if (isRepeatable()) {
       for (String name : files) {
         Path file = Path.of(name).toRealPath();
         source.add(
-            file + " of " + Files.size(file) + " bytes and " + Files.getLastModifiedTime(file));
+            share.isWhole()
+                ? file + " of " + Files.size(file) + " bytes and " + Files.getLastModifiedTime(file)
+                : Files.size(file) + " bytes");
       }
     }
     return source + " with " + PinPaths.query(lines.parameters()) + (pinned ? " pinned" : "");
@@ -272,7 +281,7 @@ public final class LoadCommand implements Callable<Integer> {
     }
   }
 
-  private void finish(Load.Target load, NodeConfig config) {
+  private void finish(Load.Target load, NodeConfig config, Share share) {
     BulkLoad.Status status;
     try (StageProgress progress = new StageProgress(common)) {
       status = load.finish(now -> progress.at(now.unit(), now.done(), now.total()));
@@ -292,6 +301,11 @@ public final class LoadCommand implements Callable<Integer> {
     String keyspace = config.cql().session().keyspace();
     if (output.isJson()) {
       output.json(Json.object("pins", pins, "keyspace", keyspace, "finished", status.finished()));
+    } else if (status.finished() && !share.isWhole()) {
+      output.line(
+          String.format(
+              "the share %s is loaded; the keyspace %s is ready to serve when all shares are",
+              share, keyspace));
     } else if (status.finished()) {
       output.line(
           String.format("the keyspace %s has %,d pins and is ready to serve", keyspace, pins));

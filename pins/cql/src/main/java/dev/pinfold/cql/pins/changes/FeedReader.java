@@ -1,31 +1,30 @@
 package dev.pinfold.cql.pins.changes;
 
-import com.datastax.oss.driver.api.core.cql.BoundStatement;
-import com.datastax.oss.driver.api.core.cql.PreparedStatement;
 import com.datastax.oss.driver.api.core.cql.Row;
 import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
-import dev.pinfold.cql.pins.rows.PinRows;
+import dev.pinfold.cql.pins.changes.FeedSegment.Index;
+import dev.pinfold.cql.pins.changes.LaneReader.Change;
 import dev.pinfold.cql.pins.rows.Slots;
+import dev.pinfold.cql.pins.writers.Watermark;
 import dev.pinfold.cql.session.Cql;
+import dev.pinfold.pins.KeyRange;
 import dev.pinfold.pins.PinEvent;
 import dev.pinfold.pins.PinStore.Feed;
 import dev.pinfold.pins.PinStore.PinChange;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Objects;
-import java.util.TreeMap;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.IntSupplier;
-import java.util.function.LongSupplier;
-import java.util.stream.Gatherers;
-import java.util.stream.IntStream;
+import java.util.function.Supplier;
 
-/// Reads the change feed by merging the segments of all writers in order of change number.
+/// Reads the change feed by merging the lanes of a range in order of change number.
 ///
 /// Reads stop at the horizon, the low watermark of all writers, so the result is final and has no
 /// gaps. A page boundary never separates changes that have the same number.
@@ -44,32 +43,25 @@ public final class FeedReader {
   private static final long STEP_MICROS = 600_000_000L;
   private static final int PAGE_MAX = 10_000;
 
-  /// The least limit of a read, which leaves room for aborted changes. Without a limit, the
-  /// database would return thousands of rows of a busy segment, whatever the reader needs.
-  private static final int ROWS_MIN = 16;
-
-  /// ScyllaDB's limit on the partitions of one statement.
-  private static final int KEYS_MAX = 100;
-
   private static final String BORN = "born";
   private static final String LOADED = "loaded";
   private static final String READ = "SELECT value FROM facts WHERE name = ?";
-  private static final String RANGE =
-      " FROM feed WHERE writer = ? AND segment = ? AND number > ? AND number < ? LIMIT ?";
+
   private static final String AGE = "UPDATE facts SET value = ? WHERE name = ? IF value = ?";
 
   private final Cql cql;
-  private final LongSupplier horizon;
-  private final IntSupplier writers;
+  private final Supplier<Watermark> watermark;
+  private final SegmentDirectory directory;
+  private final LaneReader lanes;
   private volatile long born;
 
   /// The number of the bulk load, whose pins are not in the feed.
   private volatile long loaded;
 
-  private final PreparedStatement segments;
-  private final PreparedStatement changes;
-  private final PreparedStatement withEvents;
-  private final PreparedStatement latest;
+  /// The last change below a number.
+  private record Last(long end, long number) {}
+
+  private volatile Last last = new Last(0, 0);
 
   /// A change with the entries that it added to its pin's history.
   public record Entry(PinChange change, List<PinEvent> events) {}
@@ -79,24 +71,18 @@ public final class FeedReader {
   /// @param last the number to continue after
   public record Entries(List<Entry> entries, long last) {}
 
-  /// @param horizon low watermark of all writers
-  /// @param writers an upper bound of the writer ids, as of the last horizon
-  public FeedReader(Cql cql, LongSupplier horizon, IntSupplier writers, long now) {
-    this.writers = writers;
+  /// @param watermark the progress of all writers
+  /// @param writers an upper bound of the writer ids, as of the last watermark
+  public FeedReader(Cql cql, Supplier<Watermark> watermark, IntSupplier writers, long now) {
     this.cql = cql;
-    this.horizon = horizon;
+    this.watermark = watermark;
+    this.directory = new SegmentDirectory(cql, writers);
+    this.lanes = new LaneReader(cql);
+
     this.born = Slots.fact(cql, BORN, bytes(now)).getLong();
     Row row = cql.one(cql.prepare(READ).bind(LOADED));
     ByteBuffer load = row == null ? null : row.getByteBuffer("value");
     this.loaded = load == null ? Long.MIN_VALUE : load.getLong();
-    // A scan of the table would wait for a killed ScyllaDB node until the others mark it as down.
-    this.segments = cql.prepare("SELECT writer, segment FROM feed_segments WHERE writer IN ?");
-    this.changes = cql.prepare("SELECT number, cid, removed, at, state" + RANGE);
-    this.withEvents = cql.prepare("SELECT number, cid, removed, at, state, events" + RANGE);
-    this.latest =
-        cql.prepare(
-            "SELECT number, cid, state FROM feed"
-                + " WHERE writer = ? AND segment = ? AND number < ? ORDER BY number DESC LIMIT ?");
   }
 
   private static ByteBuffer bytes(long number) {
@@ -127,41 +113,43 @@ public final class FeedReader {
   }
 
   /// See [dev.pinfold.pins.PinStore#changes].
-  public Feed changes(long after, int max) {
-    return changes(after, horizon.getAsLong(), max);
+  public Feed changes(KeyRange range, long after, int max) {
+    return changes(range, after, Long.MAX_VALUE, max);
   }
 
-  /// Returns changes below `end`, which must not exceed the low watermark.
-  public Feed changes(long after, long end, int max) {
-    List<PinChange> page = rows(changes, after, end, max).stream().map(FeedReader::change).toList();
-    return new Feed(page, page.isEmpty() ? Math.max(after, idle(end)) : page.getLast().number());
-  }
-
-  /// Returns the same changes as [#changes(long, int)], with their history entries.
-  public Entries entries(long after, int max) {
-    long end = horizon.getAsLong();
-    List<Entry> page =
-        rows(withEvents, after, end, max).stream()
-            .map(row -> new Entry(change(row), Events.decode(row.getByteBuffer("events"))))
+  /// Returns the settled changes of a range below `end`.
+  public Feed changes(KeyRange range, long after, long end, int max) {
+    Watermark now = watermark.get();
+    List<PinChange> page =
+        read(Index.PINS, range, after, now.and(new Watermark(end, 0)), max).stream()
+            .map(Change::change)
             .toList();
+    return new Feed(
+        page,
+        page.isEmpty()
+            ? Math.max(after, idle(Math.min(end, now.horizon())))
+            : page.getLast().number());
+  }
+
+  /// Returns the changes that can have request events for the owners of a range, with their history
+  /// entries.
+  public Entries entries(KeyRange owners, long after, int max) {
+    Watermark now = watermark.get();
+    List<Entry> page =
+        read(Index.OWNERS, owners, after, now, max).stream()
+            .map(each ->
+                new Entry(
+                    each.change(),
+                    Events.decode(each.events() == null ? null : each.events().duplicate())))
+            .toList();
+    // A range without events keeps up with the others, so that their positions can be merged.
+    long idle = Math.max(idle(now.horizon()), owners.level() == 0 ? after : now.end() - 1);
     return new Entries(
-        page, page.isEmpty() ? Math.max(after, idle(end)) : page.getLast().change().number());
+        page, page.isEmpty() ? Math.max(after, idle) : page.getLast().change().number());
   }
 
-  private static PinChange change(Row row) {
-    return new PinChange(
-        number(row),
-        Objects.requireNonNull(row.getInstant("at")),
-        PinRows.cid(row),
-        row.getBoolean("removed"));
-  }
-
-  private static long number(Row row) {
-    return row.getLong("number");
-  }
-
-  private List<Row> rows(PreparedStatement query, long after, long end, int max) {
-    long kept = end - KEPT_MICROS;
+  private List<Change> read(Index index, KeyRange range, long after, Watermark now, int max) {
+    long kept = now.horizon() - KEPT_MICROS;
     if (after < loaded || (after < kept && kept > born)) {
       throw new ProblemException(
           Problem.of(
@@ -171,18 +159,77 @@ public final class FeedReader {
               .with("after", after)
               .with("kept", Math.max(kept, loaded)));
     }
-    int most = Math.clamp(max, 1, PAGE_MAX);
-    // Read after the horizon: a segment is in the directory before its changes are settled.
-    List<Row> found = new ArrayList<>();
-    segments()
-        .forEach(
-            (writer, ofWriter) -> found.addAll(read(query, writer, ofWriter, after, end, most)));
-    found.sort(Comparator.comparingLong(FeedReader::number));
-    int cut = Math.min(most, found.size());
-    while (cut > 0 && cut < found.size() && number(found.get(cut)) == number(found.get(cut - 1))) {
-      cut++;
+    Page page =
+        new Page(
+            Math.max(after, 0),
+            now.end(),
+            Math.clamp(max, 1, PAGE_MAX),
+            index == Index.PINS ? range : KeyRange.ALL);
+    if (page.after < page.end - 1) {
+      directory
+          .between(page.after, page.end, kept)
+          .forEach((series, starts) -> {
+            for (int lane : series.lanes(index, range)) {
+              page.add(series, starts, lane);
+            }
+          });
     }
-    return found.subList(0, cut);
+    return List.copyOf(page.found);
+  }
+
+  /// The first changes of several lanes.
+  private final class Page {
+    /// A change can be in the lanes of several owners.
+    final NavigableSet<Change> found =
+        new TreeSet<>(Comparator.comparingLong(Change::number).thenComparingInt(Change::writer));
+
+    final long after;
+    final int max;
+    final KeyRange pins;
+
+    /// It drops once the page is full.
+    long end;
+
+    Page(long after, long end, int max, KeyRange pins) {
+      this.after = after;
+      this.end = end;
+      this.max = max;
+      this.pins = pins;
+    }
+
+    void add(FeedSegment.Series series, NavigableSet<Long> starts, int lane) {
+      for (long start : starts.tailSet(Objects.requireNonNullElse(starts.floor(after), after))) {
+        if (start >= end) {
+          return;
+        }
+        FeedSegment segment = new FeedSegment(series, start);
+        long position = Math.max(after, start - 1);
+        while (position < Math.min(end, segment.end()) - 1) {
+          LaneReader.Span span =
+              lanes.next(segment, lane, position, Math.min(end, segment.end()), max);
+          span.changes().forEach(this::add);
+          position = span.last();
+        }
+      }
+    }
+
+    private void add(Change change) {
+      if (change.number() > after && change.number() < end && pins.contains(change.key())) {
+        found.add(change);
+        while (found.size() >= max) {
+          long last = found.last().number();
+          end = last + 1;
+          if (found.size()
+                  - found.descendingSet().stream().takeWhile(each -> each.number() == last).count()
+              < max) {
+            return;
+          }
+          while (found.last().number() == last) {
+            found.pollLast();
+          }
+        }
+      }
+    }
   }
 
   private long idle(long end) {
@@ -191,105 +238,37 @@ public final class FeedReader {
 
   /// See [dev.pinfold.pins.PinStore#lastChange].
   public long last() {
-    long end = horizon.getAsLong();
-    long last = Math.max(idle(end), loaded);
-    for (Map.Entry<Integer, TreeSet<Long>> writer : segments().entrySet()) {
-      last = Math.max(last, last(writer.getKey(), writer.getValue(), last, end));
+    Watermark now = watermark.get();
+    long end = now.end();
+    Last known = last;
+    long found = Math.max(Math.max(idle(now.horizon()), loaded), known.number());
+    long searched = Math.max(found, known.end() - 1);
+    if (searched >= end - 1) {
+      return found;
     }
-    return last;
-  }
-
-  /// The last change of a writer below `end`, if it is greater than `least`; else `least`.
-  private long last(int writer, TreeSet<Long> ofWriter, long least, long end) {
-    for (long segment : ofWriter.descendingSet()) {
-      if (segment < end) {
-        long last = lastIn(writer, segment, least, end);
-        if (last > least) {
-          return last;
+    for (Map.Entry<FeedSegment.Series, NavigableSet<Long>> series :
+        directory.between(searched, end, now.horizon() - KEPT_MICROS).entrySet()) {
+      for (long start : series.getValue().headSet(end, false).descendingSet()) {
+        FeedSegment segment = new FeedSegment(series.getKey(), start);
+        for (int lane :
+            segment.end() > searched
+                ? series.getKey().lanes(Index.PINS, KeyRange.ALL)
+                : List.<Integer>of()) {
+          long number = lanes.last(segment, lane, searched, end);
+          found = number > searched ? number : found;
+          searched = number;
         }
-        if (segment <= least) {
-          return least;
-        }
-      }
-    }
-    return least;
-  }
-
-  /// Returns the last change of a segment between `least` and `end`, or `least` if it has none.
-  private long lastIn(int writer, long segment, long least, long end) {
-    long before = end;
-    for (int limit = ROWS_MIN; ; limit = Math.min(2 * limit, PAGE_MAX)) {
-      List<Row> rows = all(latest.bind(writer, segment, before, limit));
-      for (Row row : rows) {
-        before = row.getLong("number");
-        if (before <= least || isChange(row)) {
-          return Math.max(before, least);
+        if (start <= searched) {
+          break;
         }
       }
-      if (rows.size() < limit) {
-        return least;
-      }
     }
-  }
-
-  private List<Row> all(BoundStatement read) {
-    return cql.all(List.of(read)).getFirst();
-  }
-
-  /// The segments of each writer, by their first numbers. About one an hour for each writer.
-  public Map<Integer, TreeSet<Long>> segments() {
-    Map<Integer, TreeSet<Long>> all = new TreeMap<>();
-    List<BoundStatement> reads =
-        IntStream.range(0, writers.getAsInt())
-            .boxed()
-            .gather(Gatherers.windowFixed(KEYS_MAX))
-            .map(ids -> segments.bind(ids))
-            .toList();
-    for (Row row : cql.all(reads).stream().flatMap(List::stream).toList()) {
-      all.computeIfAbsent(row.getInt("writer"), _ -> new TreeSet<>()).add(row.getLong("segment"));
-    }
-    return all;
-  }
-
-  private List<Row> read(
-      PreparedStatement query, int writer, TreeSet<Long> ofWriter, long after, long end, int most) {
-    List<Row> found = new ArrayList<>();
-    Long first = ofWriter.floor(after);
-    for (long segment : first == null ? ofWriter : ofWriter.tailSet(first)) {
-      if (segment >= end || found.size() >= most) {
-        break;
-      }
-      readSegment(query, writer, segment, after, end, most, found);
-    }
+    last = new Last(end, found);
     return found;
   }
 
-  /// Adds the changes of a segment to `found`, until it has `most` of them.
-  private void readSegment(
-      PreparedStatement query,
-      int writer,
-      long segment,
-      long after,
-      long end,
-      int most,
-      List<Row> found) {
-    long position = after;
-    boolean more = true;
-    while (more && found.size() < most) {
-      int limit = most - found.size() + ROWS_MIN;
-      List<Row> rows = all(query.bind(writer, segment, position, end, limit));
-      for (Row row : rows) {
-        position = row.getLong("number");
-        if (isChange(row) && found.size() < most) {
-          found.add(row);
-        }
-      }
-      more = rows.size() == limit;
-    }
-  }
-
-  /// A row with nothing but a mark belongs to an intent that was never written.
-  private static boolean isChange(Row row) {
-    return row.isNull("state") && !row.isNull("cid");
+  /// Returns the segments in which a writer can have changes from a number on.
+  Set<FeedSegment> segments(int writer, long number) {
+    return directory.of(writer, number);
   }
 }

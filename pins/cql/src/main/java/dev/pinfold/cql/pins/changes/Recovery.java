@@ -17,13 +17,13 @@ import dev.pinfold.cql.pins.writers.Writers;
 import dev.pinfold.cql.session.Cql;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
+import dev.pinfold.pins.KeyRange;
 import dev.pinfold.pins.PinEvent;
 import java.lang.System.Logger;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /// Completes the open changes of dead writers: it makes each outcome final and writes the secondary
@@ -94,38 +94,52 @@ public final class Recovery implements AutoCloseable {
     for (int dead : writers.expired()) {
       if (writers.takeOver(dead)) {
         long from = writers.horizon(dead);
-        TreeSet<Long> segments = feed.segments().getOrDefault(dead, new TreeSet<>());
-        Long first = segments.floor(from);
         long above = from;
-        for (long segment : first == null ? segments : segments.tailSet(first)) {
-          above = Math.max(above, recover(dead, segment, from) + 1);
+        for (FeedSegment segment : feed.segments(dead, from)) {
+          List<Integer> lanes = segment.series().lanes(FeedSegment.Index.PINS, KeyRange.ALL);
+          for (int lane : lanes) {
+            above = Math.max(above, recover(dead, segment, lane, from, true) + 1);
+          }
+          for (int lane : segment.series().lanes(FeedSegment.Index.OWNERS, KeyRange.ALL)) {
+            above =
+                lanes.contains(lane)
+                    ? above
+                    : Math.max(above, recover(dead, segment, lane, from, false) + 1);
+          }
         }
+
         writers.recovered(dead, above);
         LOG.log(Logger.Level.INFO, "recovered dead writer {0}", dead);
       }
     }
   }
 
+  /// @param original false for a lane of copies, which only need their marks
   /// @return the greatest number found
-  private long recover(int dead, long segment, long from) {
+  private long recover(int dead, FeedSegment segment, int lane, long from, boolean original) {
     long last = from;
-    for (Row row : cql.rows(intents.bind(dead, segment, from))) {
+    for (Row row : cql.rows(intents.bind(lane, segment.start(), segment.key(from, 0)))) {
       if (task.isStopped()) {
         throw new ProblemException(
             Problem.of(Problem.Kind.CANCELLED, ErrorCodes.STORE_CLOSED, "The store is closed."));
       }
-      last = Math.max(last, row.getLong("number"));
-      if (!row.isNull("cid") && row.isNull("state")) {
-        long number = row.getLong("number");
+      long key = row.getLong("number");
+      if (segment.writer(key) != dead) {
+        continue;
+      }
+      long number = segment.number(key);
+      last = Math.max(last, number);
+      if (LaneReader.isChange(row)) {
         Cid cid = PinRows.cid(row);
-        if (applied(cid, number)) {
+        if (!applied(cid, number)) {
+          cql.write(List.of(log.voids(segment, lane, key)));
+        } else if (original) {
           derive(
               dead, cid, number, row.getInstant("at"), Events.decode(row.getByteBuffer("events")));
-        } else {
-          cql.write(List.of(log.voids(dead, segment, number)));
         }
       }
     }
+
     return last;
   }
 

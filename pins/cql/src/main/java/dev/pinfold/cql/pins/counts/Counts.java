@@ -287,12 +287,12 @@ public final class Counts implements AutoCloseable {
   }
 
   /// Returns the rows of one subject in a bulk load. They belong to a negative writer id, which no
-  /// server can acquire and which differs between loads.
+  /// server can acquire and which differs between loads and shares.
   ///
   /// @param number the timestamp of the load, in microseconds
   public static List<BoundStatement> loaded(
-      Cql cql, CountSubject subject, long[] counts, long number) {
-    int writer = -1 - (int) (number / 1_000_000 % Integer.MAX_VALUE);
+      Cql cql, CountSubject subject, long[] counts, long number, int share) {
+    int writer = -1 - (int) ((number / 1_000_000 + share) % Integer.MAX_VALUE);
     List<Long> values = Arrays.stream(counts).boxed().toList();
     BoundStatement row =
         cql.prepare(WRITE).bind(subject.name(), writer, values, number, Set.of(), Set.of(), number);

@@ -1,15 +1,20 @@
 package dev.pinfold.cql.pins.lists;
 
 import com.datastax.oss.driver.api.core.cql.Statement;
+import dev.pinfold.cql.pins.writers.Watermark;
 import dev.pinfold.cql.session.Cql;
+import dev.pinfold.model.Cid;
 import dev.pinfold.model.PinRequest;
+import dev.pinfold.pins.KeyRange;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntFunction;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// Queues ordered by time: expiring requests, and records with a limited retention.
@@ -19,8 +24,15 @@ public final class ExpiryQueues {
   private static final int LOOK_MAX = 64;
   private static final int AHEAD_MAX = 8;
 
-  private static final List<ListKey> DUE = parts(Entries::due);
-  private static final List<ListKey> FORGET = parts(Entries::forget);
+  private static final int PART_BITS = Integer.numberOfTrailingZeros(Entries.PARTS);
+
+  /// How far a poll of the expiring requests looks ahead.
+  private static final Duration LOOK_AHEAD = Duration.ofMinutes(1);
+
+  /// A range has no request that expires up to a time, unless a pin has changed since.
+  private record Quiet(long newest, Instant until) {}
+
+  private final Map<KeyRange, Quiet> quiet = new ConcurrentHashMap<>();
 
   private final Cql cql;
   private final SlicedList lists;
@@ -32,22 +44,33 @@ public final class ExpiryQueues {
     this.checked = checked;
   }
 
-  private static List<ListKey> parts(IntFunction<ListKey> list) {
-    return IntStream.range(0, Entries.PARTS).mapToObj(list).toList();
+  /// Returns the parts of a queue that belong to a range. Ranges above the level of the parts share
+  /// one, and divide it by [#isIn].
+  private static List<ListKey> parts(IntFunction<ListKey> list, KeyRange range) {
+    return range.at(PART_BITS).stream().map(part -> list.apply(part.index())).toList();
+  }
+
+  private static boolean isIn(KeyRange range, Cid cid) {
+    return range.level() <= PART_BITS
+        || ((KeyRange.keyOf(cid.toString()) ^ range.index())
+                & ((1 << (range.level() - PART_BITS)) - 1))
+            == 0;
   }
 
   /// Reads all parts of a queue as one. Used by one thread.
   private final class Reader {
     private final List<ListKey> queue;
+    private final KeyRange range;
     private final Place to;
     private final int limit;
     private @Nullable Place from = Place.FIRST;
     private int ahead = 1;
 
-    Reader(List<ListKey> queue, Place to, int wanted) {
-      this.queue = queue;
+    Reader(IntFunction<ListKey> list, KeyRange range, Place to, int wanted) {
+      this.queue = parts(list, range);
+      this.range = range;
       this.to = to;
-      this.limit = Math.clamp(2L * wanted / Entries.PARTS, LOOK_MIN, LOOK_MAX);
+      this.limit = Math.clamp(2L * wanted / queue.size(), LOOK_MIN, LOOK_MAX);
     }
 
     /// Reads the next entries; null at the end.
@@ -59,15 +82,36 @@ public final class ExpiryQueues {
       SlicedList.Block block = lists.read(queue, at, to, limit, ahead);
       from = block.covered();
       ahead = block.hints().isEmpty() ? Math.min(AHEAD_MAX, 2 * ahead) : 1;
-      return block.hints();
+      return block.hints().stream().filter(hint -> isIn(range, hint.entry().cid())).toList();
     }
   }
 
   /// Requests that expire at `by` or earlier. Ordered by milliseconds; nanoseconds order only the
   /// requests of one answer.
-  List<PinRequest> due(Instant by, int max) {
+  ///
+  /// @param progress of all writers, which shows whether any pin has changed since the last call
+  List<PinRequest> due(KeyRange range, Instant by, int max, Watermark progress) {
+    Quiet known = quiet.get(range);
+    if (known != null && known.newest() == progress.newest() && !by.isAfter(known.until())) {
+      return List.of();
+    }
+    if (known != null
+        && known.newest() == progress.newest()
+        && progress.newest() < progress.horizon()) {
+      Instant until = by.plus(LOOK_AHEAD);
+      if (due(range, until, 1).isEmpty()) {
+        quiet.put(range, new Quiet(progress.newest(), until));
+        return List.of();
+      }
+    } else {
+      quiet.put(range, new Quiet(progress.newest(), Instant.MIN));
+    }
+    return due(range, by, max);
+  }
+
+  private List<PinRequest> due(KeyRange range, Instant by, int max) {
     List<PinRequest> due = new ArrayList<>();
-    Reader reader = new Reader(DUE, Place.before(Entries.position(by) + 1), max);
+    Reader reader = new Reader(Entries::due, range, Place.before(Entries.position(by) + 1), max);
     for (List<SlicedList.Hint> some = reader.next(); some != null; some = reader.next()) {
       for (CheckedLists.Checked entry : checked.check(some)) {
         PinRequest request = entry.found().request();
@@ -94,7 +138,7 @@ public final class ExpiryQueues {
 
   /// Reads recorded operations from a place on, ordered by time.
   Noted noted(Place from, int wanted) {
-    Reader reader = new Reader(FORGET, Place.END, wanted);
+    Reader reader = new Reader(Entries::forget, KeyRange.ALL, Place.END, wanted);
     reader.from = from;
     List<Forgettable.Done> done = new ArrayList<>();
     List<SlicedList.Hint> some = reader.next();
@@ -110,10 +154,10 @@ public final class ExpiryQueues {
   }
 
   /// Records older than `before`, the oldest first. Not validated: a pin may be back.
-  List<Forgettable> forgettable(Instant before, int max) {
+  List<Forgettable> forgettable(KeyRange range, Instant before, int max) {
     List<Forgettable> old = new ArrayList<>();
     long position = Entries.position(before);
-    Reader reader = new Reader(FORGET, Place.before(position), max);
+    Reader reader = new Reader(Entries::forget, range, Place.before(position), max);
     for (List<SlicedList.Hint> some = reader.next(); some != null; some = reader.next()) {
       for (SlicedList.Hint hint : some) {
         if (old.size() < max) {

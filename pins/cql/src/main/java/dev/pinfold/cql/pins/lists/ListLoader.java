@@ -21,7 +21,13 @@ import org.jspecify.annotations.Nullable;
 /// Not thread-safe.
 public final class ListLoader {
 
-  private static final int FULL = Widths.Limits.DEFAULT.full();
+  /// Fewer entries would not show the density of a list.
+  private static final int AIM_MIN = 16;
+
+  /// The entries that this loader adds to a slice: usually, and at most.
+  private final int aim;
+
+  private final int full;
 
   private final Cql cql;
   private final Widths widths;
@@ -41,7 +47,11 @@ public final class ListLoader {
   private @Nullable Slice previous;
 
   /// @param number the timestamp of the rows
-  public ListLoader(Cql cql, long number, Consumer<BoundStatement> rows) {
+  /// @param loaders the number of machines that add a random share of each list. Readers merge the
+  ///   slices where their widths differ
+  public ListLoader(Cql cql, long number, int loaders, Consumer<BoundStatement> rows) {
+    this.aim = Math.max(AIM_MIN, Widths.AIM / loaders);
+    this.full = aim * Widths.Limits.DEFAULT.full() / Widths.AIM;
     this.cql = cql;
     this.widths = new Widths(cql, Clock.systemUTC(), Widths.Limits.DEFAULT);
     this.directory = new SliceDirectory(cql, 0);
@@ -72,7 +82,7 @@ public final class ListLoader {
       prefix = bytes.position();
     }
     lastKey = key;
-    if (ahead.size() > FULL) {
+    if (ahead.size() > full) {
       // Leaves at least the new entry, which identifies the list.
       writeSlice();
     }
@@ -108,10 +118,10 @@ public final class ListLoader {
     Slice before = previous;
     int current = before == null ? list.table().shift() : before.shift();
     int shift = current;
-    if (contains(Slice.of(position(0), current), current == Slice.WHOLE ? Widths.AIM : FULL)) {
-      shift = widthFor(Widths.AIM, list.table());
+    if (contains(Slice.of(position(0), current), current == Slice.WHOLE ? aim : full)) {
+      shift = widthFor(aim, list.table());
     } else if (current != Slice.WHOLE) {
-      shift = Math.max(current, widthFor(Widths.AIM / 2, list.table()));
+      shift = Math.max(current, widthFor(aim / 2, list.table()));
     }
     if (shift != current) {
       widths.rows(list, before == null ? 0 : before.to().position(), shift, number).forEach(rows);

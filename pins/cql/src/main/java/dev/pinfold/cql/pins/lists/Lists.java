@@ -2,6 +2,7 @@ package dev.pinfold.cql.pins.lists;
 
 import com.datastax.oss.driver.api.core.cql.Statement;
 import dev.pinfold.cql.pins.rows.EntryValidator;
+import dev.pinfold.cql.pins.writers.Watermark;
 import dev.pinfold.cql.session.Cql;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinIntent;
@@ -10,6 +11,7 @@ import dev.pinfold.model.PinStatus;
 import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.model.RequestChange;
 import dev.pinfold.model.RequestId;
+import dev.pinfold.pins.KeyRange;
 import dev.pinfold.pins.PinStore.PinPage;
 import dev.pinfold.pins.PinStore.RequestPage;
 import dev.pinfold.pins.PinStore.Tally;
@@ -225,13 +227,13 @@ public final class Lists implements AutoCloseable {
   }
 
   /// See [dev.pinfold.pins.PinStore#due].
-  public List<PinRequest> due(Instant by, int max) {
-    return ends.due(by, max);
+  public List<PinRequest> due(KeyRange range, Instant by, int max, Watermark progress) {
+    return ends.due(range, by, max, progress);
   }
 
   /// Records older than `before`, the oldest first. A removed pin may be back.
-  public List<Forgettable> forgettable(Instant before, int max) {
-    return ends.forgettable(before, max);
+  public List<Forgettable> forgettable(KeyRange range, Instant before, int max) {
+    return ends.forgettable(range, before, max);
   }
 
   /// Reads recorded operations from a place of the queue on.

@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// The index of all placements by peer. It has one partition per peer and [PinDigests#bucket], in a
@@ -53,6 +54,9 @@ public final class PlacementIndex {
 
   /// The number of keys in one statement, and of pins in memory before they are abridged.
   private static final int BATCH = 64;
+
+  /// The most rows that one page reads to find the pins of a range.
+  private static final int ROWS_MAX = 10_000;
 
   /// The placement of a pin on a peer.
   public record Key(String peer, Cid cid) {}
@@ -137,13 +141,24 @@ public final class PlacementIndex {
   // ---- reading
 
   /// See [dev.pinfold.pins.PinStore#placed]. The order is by bucket, and then by CID.
-  public PinPage page(String peer, BitSet buckets, @Nullable Cid after, int max) {
-    List<Cid> cids = cids(peer, buckets, after, max);
+  ///
+  /// @param share the fraction of all CIDs that `wanted` selects. Only their pins are read
+  public PinPage page(
+      String peer,
+      BitSet buckets,
+      Predicate<Cid> wanted,
+      double share,
+      @Nullable Cid after,
+      int max) {
+    int rows = (int) Math.min(Math.max(max, ROWS_MAX), max / share);
+    List<Cid> listed = cids(peer, buckets, after, rows);
+    List<Cid> cids = listed.stream().filter(wanted).limit(max).toList();
     List<Pin> pins = new ArrayList<>();
     for (int from = 0; from < cids.size(); from += BATCH) {
       addValid(peer, cids.subList(from, Math.min(cids.size(), from + BATCH)), pins);
     }
-    return new PinPage(pins, cids.size() < max ? null : cids.getLast().toString());
+    Cid last = cids.size() == max ? cids.getLast() : listed.size() < rows ? null : listed.getLast();
+    return new PinPage(pins, last == null ? null : last.toString());
   }
 
   /// Reads `max` rows, or all that remain. The shorter the partitions are, the more of them one

@@ -31,13 +31,16 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The bulk load of a keyspace. Each [Stage] reads one sorter from its start. A resumed stage skips
-/// the writes that its last checkpoint covers.
+/// the writes that its last checkpoint covers. Several machines can each load a [Share], with the
+/// same timestamp; they add their entries to the same lists.
 public final class CqlLoad implements BulkLoad {
 
   // The names of the sorters.
@@ -127,18 +130,23 @@ public final class CqlLoad implements BulkLoad {
       throws IOException {
     LoadMark mark = LoadMark.read(target.cql());
     LoadState saved = LoadState.read(work.path());
-    if (mark != null && saved != null && saved.number == mark.number()) {
-      if (saved.identity.equals(options.identity())) {
-        return new CqlLoad(target, options, work, saved);
-      }
-      if (mark.writing()) {
-        throw new ProblemException(
-            LoadMark.unfinished().problem().with("unfinished", saved.identity));
-      }
-    } else if (mark != null && mark.writing()) {
-      throw LoadMark.unfinished();
+    boolean isSaved = mark != null && saved != null && saved.number == mark.number();
+    if (saved != null
+        && isSaved
+        && saved.identity.equals(options.identity())
+        && Objects.requireNonNull(mark).matches(options)) {
+      return new CqlLoad(target, options, work, saved);
     }
-    LoadMark claimed = target.claim(mark);
+    if (saved != null && isSaved && !Objects.requireNonNull(mark).isReplaceable()) {
+      throw new ProblemException(
+          LoadMark.unfinished().problem().with("unfinished", saved.identity));
+    }
+    LoadMark claimed = mark == null || mark.isReplaceable() ? target.claim(mark, options) : null;
+    LoadMark other = claimed == null ? LoadMark.read(target.cql()) : null;
+    if (other != null) {
+      return join(target, options, work, other);
+    }
+
     CqlLoad load = null;
     try {
       if (claimed != null) {
@@ -156,6 +164,27 @@ public final class CqlLoad implements BulkLoad {
         }
       }
     }
+  }
+
+  /// Starts a share of the load that another machine has begun.
+  private static CqlLoad join(
+      LoadTarget target, LoadOptions options, WorkDirectory work, LoadMark mark)
+      throws IOException {
+    int share = options.share().index();
+    boolean done = mark.done().testBit(share);
+    if (options.share().isWhole()
+        || !mark.matches(options)
+        || (mark.writing().testBit(share) && !done && !options.repeatable())) {
+      throw new ProblemException(LoadMark.unfinished().problem().with("shares", mark.shares()));
+    }
+    LoadState state = new LoadState(mark.number(), options.identity());
+    if (done) {
+      state.stage = Stage.VERIFYING;
+    } else {
+      requireNoFiles(target, options);
+    }
+    work.save(state);
+    return new CqlLoad(target, options, work, state);
   }
 
   /// The SSTables of another load would be imported with the new ones.
@@ -249,9 +278,7 @@ public final class CqlLoad implements BulkLoad {
     }
     try {
       if (state.stage == Stage.READING) {
-        saveInput();
-        input = null;
-        new LoadMark(state.number, true).replace(target.cql(), new LoadMark(state.number, false));
+        announce();
         begin(Stage.PINS, state.total);
       }
       Pass current = pass == null ? newPass() : pass;
@@ -264,6 +291,28 @@ public final class CqlLoad implements BulkLoad {
       return !finished && !(state.stage == Stage.VERIFYING && options.sstables() != null);
     } catch (IOException e) {
       throw failure(e);
+    }
+  }
+
+  /// Ends the input, and marks the share as writing. Two machines must not write different rows for
+  /// it.
+  private void announce() throws IOException {
+    boolean mayRepeat = state.announced || options.repeatable();
+    state.announced = true;
+    saveInput();
+    input = null;
+    AtomicBoolean taken = new AtomicBoolean();
+    LoadMark mark =
+        LoadMark.update(
+            target.cql(),
+            state.number,
+            old -> {
+              taken.set(old.writing().testBit(options.share().index()));
+              return old.withWriting(options.share());
+            });
+    if (mark == null || (taken.get() && !mayRepeat)) {
+      work.delete();
+      throw LoadMark.unfinished();
     }
   }
 
@@ -375,8 +424,9 @@ public final class CqlLoad implements BulkLoad {
     void end() throws IOException {
       sink.flush();
       counts.forEach((subject, values) ->
-          Counts.loaded(target.cql(), subject, values, state.number).forEach(groups::add));
-      target.statistics().correct(sizes);
+          Counts.loaded(target.cql(), subject, values, state.number, options.share().index())
+              .forEach(groups::add));
+      target.statistics().loaded(options.share().index(), sizes);
       state.pins = pinCount;
       state.groups = groups.finish();
       begin(Stage.LISTS, entryCount, ENTRIES, ROWS, SAMPLES);
@@ -386,7 +436,8 @@ public final class CqlLoad implements BulkLoad {
 
   private final class ListsPass extends Pass {
     private final RowGroups groups = new RowGroups(codec, work.sorter(ROWS, state));
-    private final ListLoader lists = new ListLoader(target.cql(), state.number, groups::add);
+    private final ListLoader lists =
+        new ListLoader(target.cql(), state.number, options.share().count(), groups::add);
 
     ListsPass() {
       super(ENTRIES);
@@ -446,7 +497,7 @@ public final class CqlLoad implements BulkLoad {
       while (target.numbers().moment() < state.number + SKEW_MICROS) {
         LockSupport.parkNanos(Duration.ofMillis(50).toNanos());
       }
-      target.release(new LoadMark(state.number, true));
+      target.release(state.number, options.share());
       finished = true;
       work.delete();
     }
@@ -464,14 +515,14 @@ public final class CqlLoad implements BulkLoad {
     return new Status(unit, pass == null ? 0 : pass.done, state.total, state.pins, finished);
   }
 
-  /// Releases the keyspace if the load has saved nothing.
+  /// Releases the keyspace if an undivided load has saved nothing.
   @Override
   public void close() {
     try (work) {
       sink.close();
-      if (state.sorters.isEmpty()) {
+      if (state.sorters.isEmpty() && options.share().isWhole()) {
         work.delete();
-        new LoadMark(state.number, false).remove(target.cql());
+        LoadMark.start(state.number, options).remove(target.cql());
       }
     } catch (IOException e) {
       throw failure(e);

@@ -45,6 +45,9 @@ final class LoadState {
 
   Stage stage = Stage.READING;
 
+  /// Whether the [LoadMark] may say that this directory's share is writing.
+  boolean announced;
+
   /// Where the input resumes.
   @Nullable String position;
 
@@ -98,6 +101,7 @@ final class LoadState {
     LoadState state = new LoadState(number(saved, "number"), saved.getProperty("identity", ""));
     state.stage = Stage.valueOf(saved.getProperty("stage", ""));
     state.position = saved.getProperty("position");
+    state.announced = Boolean.parseBoolean(saved.getProperty("announced", "true"));
     state.rank = number(saved, "rank");
     state.total = number(saved, "total");
     state.written = number(saved, "written");
@@ -125,6 +129,7 @@ final class LoadState {
     Properties saved = new Properties();
     saved.setProperty("identity", identity);
     saved.setProperty("stage", stage.name());
+    saved.setProperty("announced", Boolean.toString(announced));
     if (position != null) {
       saved.setProperty("position", position);
     }

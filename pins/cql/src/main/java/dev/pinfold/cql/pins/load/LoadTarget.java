@@ -12,6 +12,7 @@ import dev.pinfold.cql.pins.stats.SlotStatistics;
 import dev.pinfold.cql.pins.writers.Numbers;
 import dev.pinfold.cql.pins.writers.Writers;
 import dev.pinfold.cql.session.Cql;
+import dev.pinfold.pins.Share;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -42,19 +43,24 @@ public record LoadTarget(
 
   /// Marks the keyspace for a new load.
   ///
-  /// @param replaced the mark of a load that has written nothing, or null
-  /// @return null if the keyspace has pins
-  /// @throws ProblemException `keyspace_in_use`, `load_unfinished`
-  @Nullable LoadMark claim(@Nullable LoadMark replaced) {
-    if (!isEmpty()) {
+  /// @param replaced a [replaceable][LoadMark#isReplaceable] mark, or null
+  /// @return null if the keyspace has pins, or if another machine has marked it first
+  /// @throws ProblemException `keyspace_in_use`
+  @Nullable LoadMark claim(@Nullable LoadMark replaced, LoadOptions options) {
+    LoadMark mark = LoadMark.start(numbers.moment(), options);
+    if (!isEmpty() || !mark.replace(cql, replaced)) {
       return null;
     }
-    LoadMark mark = new LoadMark(numbers.moment(), false);
-    mark.replace(cql, replaced);
-    List<String> others = writers.others();
-    if (others.isEmpty() && isEmpty()) {
+    boolean whole = options.share().isWhole();
+    List<String> others =
+        writers.others().stream()
+            .filter(name -> whole || !name.endsWith(LoadOptions.LOADER))
+            .toList();
+    // Other shares may be writing already.
+    if (others.isEmpty() && (isEmpty() || !mark.equals(LoadMark.read(cql)))) {
       return mark;
     }
+
     mark.remove(cql);
     throw new ProblemException(
         Problem.of(
@@ -65,10 +71,13 @@ public record LoadTarget(
             .with("servers", others));
   }
 
-  /// Opens the keyspace to servers. Idempotent.
-  void release(LoadMark mark) {
-    coverages.forEach(Coverage::complete);
-    feed.loaded(mark.number());
-    mark.remove(cql);
+  /// Records the end of a share. The last one opens the keyspace to servers. Idempotent.
+  void release(long number, Share share) {
+    LoadMark mark = LoadMark.update(cql, number, old -> old.withDone(share));
+    if (mark != null && mark.done().bitCount() == mark.shares()) {
+      coverages.forEach(Coverage::complete);
+      feed.loaded(number);
+      mark.remove(cql);
+    }
   }
 }

@@ -3,12 +3,15 @@ package dev.pinfold.cql.pins.rows;
 import com.datastax.oss.driver.api.core.cql.BoundStatement;
 import com.datastax.oss.driver.api.core.cql.PreparedStatement;
 import com.datastax.oss.driver.api.core.cql.Row;
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
 import dev.pinfold.cql.pins.rows.PinRows.RowKey;
 import dev.pinfold.cql.session.Cql;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.RequestPage;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -43,6 +46,16 @@ public final class History {
   private final PinRows rows;
   private final Slots slots;
   private final PreparedStatement next;
+
+  /// A former state never changes, and each follower of the feed asks for the same ones.
+  private final Cache<Wanted, Stored> recent =
+      Caffeine.newBuilder()
+          .maximumWeight(Runtime.getRuntime().maxMemory() / 64)
+          .weigher((Wanted _, Stored state) -> RecentPins.bytes(state))
+          .expireAfterWrite(Duration.ofSeconds(30))
+          .build();
+
+  private record Wanted(Cid cid, long number) {}
 
   public History(Cql cql, PinRows rows, Slots slots) {
     this.cql = cql;
@@ -103,6 +116,18 @@ public final class History {
   /// The state of a pin before its first change after `number`; null if there was none since, or if
   /// it has expired.
   public @Nullable Stored beforeNext(Cid cid, long number) {
+    Wanted wanted = new Wanted(cid, number);
+    Stored state = recent.getIfPresent(wanted);
+    if (state == null) {
+      state = readBeforeNext(cid, number);
+      if (state != null) {
+        recent.put(wanted, state);
+      }
+    }
+    return state;
+  }
+
+  private @Nullable Stored readBeforeNext(Cid cid, long number) {
     long behind = number;
     while (true) {
       BoundStatement statement =

@@ -8,6 +8,7 @@ import dev.pinfold.cql.session.Cql;
 import dev.pinfold.cql.session.RangeReader;
 import dev.pinfold.cql.session.Tokens;
 import dev.pinfold.model.Cid;
+import dev.pinfold.pins.KeyRange;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -55,10 +56,18 @@ public final class PinScanner {
     return reader.open(new Table(), keyOf(start, LAST), keyOf(end, LAST));
   }
 
-  /// Scans everything after a CID.
-  public RangeReader.Cursor<List<Row>> after(int slot, Cid cid) {
+  /// Scans the pins of a range.
+  public RangeReader.Cursor<List<Row>> range(KeyRange range) {
+    return reader.open(new Table(), keyOf(range.first(), FIRST), keyOf(range.last(), LAST));
+  }
+
+  /// Scans the pins of a range after a CID, which need not be in it.
+  public RangeReader.Cursor<List<Row>> after(KeyRange range, int slot, Cid cid) {
+    if (Tokens.ofSlot(slot) < range.first()) {
+      return range(range);
+    }
     byte[] from = RangeReader.after(keyOf(Tokens.ofSlot(slot), cid.bytes()));
-    return reader.open(new Table(), from, keyOf(Long.MAX_VALUE, LAST));
+    return reader.open(new Table(), from, keyOf(range.last(), LAST));
   }
 
   private static byte[] keyOf(long token, byte[] cid) {

@@ -12,12 +12,14 @@ import dev.pinfold.model.RequestId;
 import dev.pinfold.model.RequestRef;
 import dev.pinfold.pins.Operation;
 import dev.pinfold.pins.Outcome;
+import dev.pinfold.pins.PinStore;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Iterator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -64,6 +66,22 @@ public final class PrimaryRowReader implements EntryValidator {
   @Override
   public Stored recent(Cid cid) {
     return recent.get(cid);
+  }
+
+  /// Returns the state of each changed pin as of its last change or later, from the cache if
+  /// possible.
+  public Map<Cid, Stored> since(List<PinStore.PinChange> changes) {
+    Map<Cid, Stored> states = new HashMap<>();
+    Set<Cid> unread = new LinkedHashSet<>();
+    for (PinStore.PinChange change : changes) {
+      if (states.computeIfAbsent(change.cid(), recent::get).number() < change.number()) {
+        unread.add(change.cid());
+      }
+    }
+    Iterator<Seen> seen =
+        read(unread.stream().map(cid -> new Wanted(cid, Set.of(), null)).toList()).iterator();
+    unread.forEach(cid -> states.put(cid, seen.next().stored()));
+    return states;
   }
 
   @Override

@@ -31,7 +31,7 @@ public final class RecentPins {
     this.micros = micros;
   }
 
-  private static int bytes(Stored stored) {
+  static int bytes(Stored stored) {
     Pin pin = stored.pin();
     return ENTRY_BYTES + (pin == null ? 0 : Math.toIntExact(pin.heapBytes()));
   }

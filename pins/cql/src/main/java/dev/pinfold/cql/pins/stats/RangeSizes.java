@@ -8,6 +8,8 @@ import dev.pinfold.model.Placement;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Sums of pins and bytes by slot range.
@@ -26,6 +28,21 @@ public final class RangeSizes {
 
   RangeSizes(Slots slots) {
     this.slots = slots;
+  }
+
+  /// Returns the sums, for [#add(List)].
+  public List<Long> values() {
+    return IntStream.range(0, SlotRange.COUNT)
+        .boxed()
+        .flatMap(range -> Stream.of(pins.get(range), bytes.get(range)))
+        .toList();
+  }
+
+  public void add(List<Long> values) {
+    for (int range = 0; range < SlotRange.COUNT; range++) {
+      pins.addAndGet(range, values.get(2 * range));
+      bytes.addAndGet(range, values.get(2 * range + 1));
+    }
   }
 
   int rangeOf(Cid cid) {

@@ -95,8 +95,8 @@ public final class SlotStatistics implements AutoCloseable {
     return hot;
   }
 
-  /// Ends the interval and writes its statistics. A short interval counts as a whole one, so that
-  /// a few operations do not look like a high rate.
+  /// Ends the interval and writes its statistics. A short interval counts as a whole one, so that a
+  /// few operations do not look like a high rate.
   public synchronized void flush() {
     long now = System.nanoTime();
     double seconds = Math.max(now - intervalStart, INTERVAL.toNanos()) / 1e9;
@@ -143,6 +143,17 @@ public final class SlotStatistics implements AutoCloseable {
   /// Returns empty sums for a full scan.
   public RangeSizes recount() {
     return new RangeSizes(slots);
+  }
+
+  /// Stores the sizes of one share of a bulk load. Idempotent.
+  public void loaded(int share, RangeSizes found) {
+    List<SlotRange> sizes =
+        IntStream.range(0, SlotRange.COUNT)
+            .filter(range -> found.bytes.get(range) != 0)
+            .mapToObj(range ->
+                new SlotRange(range, found.pins.get(range), found.bytes.get(range), 0, 0, null))
+            .toList();
+    table.write("load-" + share, sizes, List.of());
   }
 
   /// Makes the stored sizes equal to the result of a full scan.

@@ -16,8 +16,8 @@ import java.util.stream.Stream;
 /// The table `partition_stats`, with one partition per slot range.
 ///
 /// A row's `stat` is `KIND/SOURCE`, and a range's value of a kind is the sum over all sources. A
-/// source is a writer id, or `check` for the correction from a full scan, so each row has one
-/// writer.
+/// source is a writer id, a share of a bulk load, or `check` for the correction from a full scan,
+/// so each row has one writer.
 ///
 /// | kind | value |
 /// |---|---|

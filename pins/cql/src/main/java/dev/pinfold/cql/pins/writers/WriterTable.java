@@ -1,16 +1,17 @@
 package dev.pinfold.cql.pins.writers;
 
 import com.datastax.oss.driver.api.core.cql.BoundStatement;
+import com.datastax.oss.driver.api.core.cql.PreparedStatement;
 import com.datastax.oss.driver.api.core.cql.Row;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.cql.session.Cql;
 import dev.pinfold.cql.session.Decision;
+import dev.pinfold.cql.session.Mutations;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +24,9 @@ public final class WriterTable {
   public static final int WRITERS_MAX = 1024;
 
   private static final int BUCKET = 64;
+
+  /// Added to an id for the row of `writer_horizons` that has its [Watermark#newest].
+  private static final int NEWEST = WRITERS_MAX;
 
   /// Time-out for one database node before the next is asked: less than half of the time for a
   /// renewal.
@@ -73,10 +77,10 @@ public final class WriterTable {
     return used.get();
   }
 
-  /// All ids ever used, with the horizons published by their present holders, else those of the
-  /// rows.
-  List<WriterRow> rowsWithHorizons() {
-    List<WriterRow> all = new ArrayList<>();
+  /// Returns the row of every id that was ever used, with the progress that its holder has
+  /// published, or else with the row's own horizon.
+  Map<WriterRow, Watermark> watermarks() {
+    Map<WriterRow, Watermark> all = new HashMap<>();
     for (int bucket = 0; bucket * BUCKET == all.size() && all.size() < WRITERS_MAX; bucket++) {
       List<List<Row>> answers =
           cql.all(
@@ -87,20 +91,20 @@ public final class WriterTable {
       answers.get(1).forEach(row -> told.put(row.getInt("writer"), row));
       for (Row row : answers.get(0)) {
         WriterRow writer = WriterRow.of(row);
-        Row horizon = told.get(writer.writer());
-        all.add(
-            horizon != null && writer.incarnation().equals(horizon.getUuid("incarnation"))
-                ? at(writer, Math.max(writer.horizon(), horizon.getLong("horizon")))
-                : writer);
+        long horizon = published(writer, told.get(writer.writer()), writer.horizon());
+        long newest = published(writer, told.get(NEWEST + writer.writer()), horizon);
+        all.put(writer, new Watermark(horizon, newest));
       }
     }
+
     used.accumulateAndGet(all.size(), Math::max);
     return all;
   }
 
-  private static WriterRow at(WriterRow row, long horizon) {
-    return new WriterRow(
-        row.writer(), row.incarnation(), row.lease(), horizon, row.stamps(), row.node());
+  private static long published(WriterRow writer, @Nullable Row row, long otherwise) {
+    return row != null && writer.incarnation().equals(row.getUuid("incarnation"))
+        ? Math.max(writer.horizon(), row.getLong("horizon"))
+        : otherwise;
   }
 
   /// Replaces a row of the same id.
@@ -142,12 +146,14 @@ public final class WriterTable {
     return row == null ? null : WriterRow.of(row);
   }
 
-  /// Publishes the horizon of a writer.
-  void tell(int writer, UUID incarnation, long horizon, long stamp) {
+  /// Publishes the progress of a writer, in one atomic batch.
+  void tell(int writer, UUID incarnation, Watermark progress, long stamp) {
+    PreparedStatement write = cql.prepare(WRITE_HORIZON);
     cql.write(
-        List.of(
-            cql.prepare(WRITE_HORIZON)
-                .bind(
-                    bucket(writer), writer, Objects.requireNonNull(incarnation), horizon, stamp)));
+        Mutations.joined(
+            List.of(
+                write.bind(bucket(writer), writer, incarnation, progress.horizon(), stamp),
+                write.bind(
+                    bucket(writer), NEWEST + writer, incarnation, progress.newest(), stamp))));
   }
 }

@@ -62,7 +62,7 @@ public final class Writers implements AutoCloseable {
   private record Seen(WriterRow row, long since) {}
 
   /// @param since start of the read, by the monotonic clock
-  private record Horizon(long horizon, long since) {}
+  private record Horizon(Watermark progress, long since) {}
 
   private final Cql cql;
   private final WriterTable table;
@@ -90,6 +90,8 @@ public final class Writers implements AutoCloseable {
   private final ReentrantLock reading = new ReentrantLock();
   private volatile @Nullable Horizon others;
   private volatile @Nullable Supplier<OpenNumbers> numbers;
+  private volatile LongSupplier newest = () -> Long.MAX_VALUE;
+  private volatile int running;
 
   /// Takes a writer id, starts the renewal of its lease, and returns when changes may begin.
   ///
@@ -121,6 +123,7 @@ public final class Writers implements AutoCloseable {
     // A writer that is not seen here has yet to see this one.
     List<WriterRow> rows = table.rows();
     this.upgraded = rows.stream().allMatch(WriterRow::isUpgraded);
+    this.running = (int) rows.stream().filter(row -> !row.isFree()).count();
     this.alone = rows.stream().allMatch(row -> row.isFree() || isOwn(row));
   }
 
@@ -230,18 +233,19 @@ public final class Writers implements AutoCloseable {
   /// Sets the [UpgradeMark] now, or in the background once no server of release 1.0.0 holds an id.
   public void startUpgrade() {
     try {
-      mark();
+      mark(alone ? Duration.ZERO : times.lease());
     } catch (ProblemException e) {
       LOG.log(Level.WARNING, "marking the keyspace as upgraded failed and will be retried", e);
     }
     if (!marked) {
-      threads.add(every("upgrade", times.renewal(), this::mark));
+      threads.add(every("upgrade", times.renewal(), () -> mark(times.lease())));
     }
   }
 
-  private void mark() {
+  /// @param notice the time in which the changes that have not seen the mark reserve their numbers
+  private void mark(Duration notice) {
     if (upgraded && !marked) {
-      UpgradeMark.set(cql);
+      UpgradeMark.set(cql, notice);
       marked = true;
     }
   }
@@ -352,6 +356,11 @@ public final class Writers implements AutoCloseable {
     numbers = open;
   }
 
+  /// Also publishes a number that no change of a pin under this id exceeds.
+  public void publishNewest(LongSupplier number) {
+    newest = number;
+  }
+
   /// Renews all leases of this node, and observes those of others.
   public void renew() {
     boolean had = !own.isLost();
@@ -370,7 +379,11 @@ public final class Writers implements AutoCloseable {
     Supplier<OpenNumbers> open = numbers;
     if (open != null && !own.isLost()) {
       long horizon = open.get().horizon();
-      table.tell(number(), own.row().incarnation(), horizon, own.stamp());
+      table.tell(
+          number(),
+          own.row().incarnation(),
+          new Watermark(horizon, Math.min(horizon, newest.getAsLong())),
+          own.stamp());
     }
   }
 
@@ -382,6 +395,11 @@ public final class Writers implements AutoCloseable {
     return marked && upgraded;
   }
 
+  /// Returns the number of ids that were held at the last renewal.
+  public int running() {
+    return running;
+  }
+
   /// Returns an exclusive upper bound of the ids in use at the last [#othersHorizon]. It includes
   /// the next unused id.
   public int idLimit() {
@@ -391,25 +409,35 @@ public final class Writers implements AutoCloseable {
   /// The least horizon of the other writers, dead ones included until they are recovered;
   /// `Long.MAX_VALUE` if there are none. Readers take their own horizon before this one.
   public long othersHorizon() {
+    return othersProgress().horizon();
+  }
+
+  /// Returns [#othersHorizon] with the newest change under any other id.
+  public Watermark othersProgress() {
     Horizon last = others;
     if (last != null && isFresh(last)) {
-      return last.horizon;
+      return last.progress;
     }
     reading.lock();
     try {
       last = others;
       if (last != null && isFresh(last)) {
-        return last.horizon;
+        return last.progress;
       }
       long since = nanos.getAsLong();
-      long horizon = Long.MAX_VALUE;
-      for (WriterRow row : table.rowsWithHorizons()) {
-        if (!row.isFree() && !isOwn(row)) {
-          horizon = Math.min(horizon, row.horizon());
+      Watermark progress = Watermark.NONE;
+      for (Map.Entry<WriterRow, Watermark> row : table.watermarks().entrySet()) {
+        if (!isOwn(row.getKey())) {
+          progress =
+              progress.and(
+                  row.getKey().isFree()
+                      ? new Watermark(Long.MAX_VALUE, row.getKey().horizon())
+                      : row.getValue());
         }
       }
-      others = new Horizon(horizon, since);
-      return horizon;
+      others = new Horizon(progress, since);
+      return progress;
+
     } finally {
       reading.unlock();
     }
@@ -437,6 +465,7 @@ public final class Writers implements AutoCloseable {
         }
       }
       seen = next;
+      running = next.size() + 1;
       upgraded = rows.stream().allMatch(WriterRow::isUpgraded);
       observed = now;
     } finally {
@@ -488,9 +517,9 @@ public final class Writers implements AutoCloseable {
       return false;
     }
     long horizon =
-        table.rowsWithHorizons().stream()
-            .filter(row -> row.incarnation().equals(dead.row.incarnation()))
-            .mapToLong(WriterRow::horizon)
+        table.watermarks().entrySet().stream()
+            .filter(row -> row.getKey().incarnation().equals(dead.row.incarnation()))
+            .mapToLong(row -> row.getValue().horizon())
             .findFirst()
             .orElse(dead.row.horizon());
     WriterLease hold = take(dead.row, writer, WriterRow.newIncarnation(), horizon);

@@ -9,9 +9,11 @@ import dev.pinfold.cql.Emptying;
 import dev.pinfold.cql.SharedKeyspace;
 import dev.pinfold.cql.pins.rows.Slots;
 import dev.pinfold.cql.pins.writers.Numbers;
+import dev.pinfold.cql.pins.writers.Watermark;
 import dev.pinfold.cql.pins.writers.WriterTable;
 import dev.pinfold.cql.session.Cql;
 import dev.pinfold.cql.session.Mutations;
+import dev.pinfold.pins.KeyRange;
 import dev.pinfold.pins.PinStore.PinChange;
 import dev.pinfold.pins.testkit.Samples;
 import java.lang.reflect.Proxy;
@@ -20,6 +22,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -43,18 +46,21 @@ class FeedReaderTest {
   /// Writes one segment, and returns a reader that counts the rows which match its statements.
   private FeedReader segment(IntPredicate aborted) {
     long now = ChronoUnit.MICROS.between(Instant.EPOCH, Instant.now());
-    ChangeLog log = new ChangeLog(shared, new Numbers(() -> now, now), Slots.open(shared), 0);
+    ChangeLog log =
+        new ChangeLog(shared, new Numbers(() -> now, now), Slots.open(shared), 0, () -> 1);
     ChangeLog.Reserved reserved = log.reserve(CHANGES, now);
     first = reserved.first();
     List<Statement<?>> writes = new ArrayList<>();
     for (int i = 0; i < CHANGES; i++) {
-      writes.add(
+      ChangeLog.Intent intent =
+          new ChangeLog.Intent(
+              first + i, Samples.v1(i), false, Instant.EPOCH, List.of(), IntStream::empty);
+      writes.addAll(
           aborted.test(i)
-              ? log.voids(reserved.segment(), first + i)
-              : log.write(
-                  reserved.segment(),
-                  new ChangeLog.Intent(first + i, Samples.v1(i), false, Instant.EPOCH, List.of())));
+              ? log.voids(reserved.segment(), intent)
+              : log.write(reserved.segment(), intent));
     }
+
     shared.write(Mutations.joined(writes));
     Cql counting =
         (Cql)
@@ -69,7 +75,11 @@ class FeedReaderTest {
                   }
                   return method.invoke(shared, arguments);
                 });
-    return new FeedReader(counting, () -> first + CHANGES, () -> WriterTable.WRITERS_MAX, now);
+    return new FeedReader(
+        counting,
+        () -> new Watermark(first + CHANGES, first + CHANGES - 1),
+        () -> WriterTable.WRITERS_MAX,
+        now);
   }
 
   private void count(Object statement) {
@@ -77,7 +87,7 @@ class FeedReaderTest {
   }
 
   private List<Long> offsets(FeedReader reader, int max) {
-    return reader.changes(first - 1, max).changes().stream()
+    return reader.changes(KeyRange.ALL, first - 1, max).changes().stream()
         .map(PinChange::number)
         .map(number -> number - first)
         .toList();

@@ -11,6 +11,7 @@ import com.datastax.oss.driver.api.core.cql.Statement;
 import dev.pinfold.cql.Emptying;
 import dev.pinfold.cql.GuardedCql;
 import dev.pinfold.cql.SharedKeyspace;
+import dev.pinfold.cql.pins.writers.Watermark;
 import dev.pinfold.cql.session.Cql;
 import dev.pinfold.cql.session.Decision;
 import dev.pinfold.cql.session.Mutations;
@@ -24,6 +25,7 @@ import dev.pinfold.model.Placement;
 import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.model.Priority;
 import dev.pinfold.model.RequestId;
+import dev.pinfold.pins.KeyRange;
 import dev.pinfold.pins.PinStore.RequestPage;
 import dev.pinfold.pins.PinStore.Tally;
 import dev.pinfold.pins.RequestQuery;
@@ -396,10 +398,10 @@ class ListsTest {
       expected.add(request);
     }
     Instant all = START.plusSeconds(100_000_000);
-    assertEquals(expected, lists.due(all, 1_000));
-    assertEquals(expected.subList(0, 10), lists.due(all, 10));
-    assertEquals(expected.subList(0, 3), lists.due(START.plusMillis(1_000_000), 10));
-    assertEquals(List.of(), lists.due(START.minusMillis(1), 10));
+    assertEquals(expected, due(all, 1_000));
+    assertEquals(expected.subList(0, 10), due(all, 10));
+    assertEquals(expected.subList(0, 3), due(START.plusMillis(1_000_000), 10));
+    assertEquals(List.of(), due(START.minusMillis(1), 10));
   }
 
   @Test
@@ -414,10 +416,10 @@ class ListsTest {
       cql.write(lists.forgettable(what, NUMBER + i));
       all.add(what);
     }
-    assertEquals(all.subList(0, 20), lists.forgettable(START.plusSeconds(20), 100));
-    assertEquals(all.subList(0, 7), lists.forgettable(START.plusSeconds(20), 7));
+    assertEquals(all.subList(0, 20), lists.forgettable(KeyRange.ALL, START.plusSeconds(20), 100));
+    assertEquals(all.subList(0, 7), lists.forgettable(KeyRange.ALL, START.plusSeconds(20), 7));
     lists.forgotten(all.subList(0, 7), NUMBER + 100);
-    assertEquals(all.subList(7, 40), lists.forgettable(START.plusSeconds(40), 100));
+    assertEquals(all.subList(7, 40), lists.forgettable(KeyRange.ALL, START.plusSeconds(40), 100));
   }
 
   @Test
@@ -519,5 +521,10 @@ class ListsTest {
         NUMBER,
         Map.of("a", placement(PlacementStatus.QUEUED, START)));
     assertEquals(2, lists.work("a", PinIntent.HELD, later, 10, _ -> true).size());
+  }
+
+  /// Reads the queue as if pins had changed since the last read.
+  private List<PinRequest> due(Instant by, int max) {
+    return lists.due(KeyRange.ALL, by, max, new Watermark(0, System.nanoTime()));
   }
 }

@@ -16,6 +16,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.datastax.oss.driver.api.core.cql.Row;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.cassandra.Ring;
+import dev.pinfold.cql.pins.Check;
 import dev.pinfold.cql.pins.CqlPinStore;
 import dev.pinfold.cql.pins.stats.SlotRange;
 import dev.pinfold.cql.pins.stats.StatsTable;
@@ -28,6 +29,7 @@ import dev.pinfold.pins.PinImage;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.PinStore.PinChange;
 import dev.pinfold.pins.RequestQuery;
+import dev.pinfold.pins.Share;
 import dev.pinfold.pins.testkit.Invariants;
 import dev.pinfold.pins.testkit.Samples;
 import java.nio.file.Files;
@@ -155,6 +157,80 @@ class CqlLoadTest {
       }
       assertEquals(3, reached.size());
       assertHas(store, images);
+    }
+  }
+
+  private CqlPinStore toLoad(String work, Share share, boolean repeatable) {
+    return keyspace.openToLoad(
+        keyspace.cql(), new LoadOptions(directory.resolve(work), "file", null, share, repeatable));
+  }
+
+  @Test
+  void shares_oneIsInterruptedAndLosesItsDirectory_loadAndCheckTogether() {
+    long millis = NOW.toEpochMilli();
+    List<PinImage> images =
+        IntStream.range(0, 9_000).mapToObj(n -> plain(n, millis - n, "")).toList();
+    try (CqlPinStore first = toLoad("first", new Share(0, 3), true);
+        CqlPinStore second = toLoad("second", new Share(1, 3), true)) {
+      try (BulkLoad load = load(first);
+          BulkLoad interrupted = load(second)) {
+        IntStream.range(0, 3_000).forEach(n -> load.add(images.get(3 * n)));
+        IntStream.range(0, 3_000).forEach(n -> interrupted.add(images.get(3 * n + 1)));
+        assertTrue(interrupted.step());
+        stepToEnd(load);
+      }
+      try (BulkLoad again = load(first)) {
+        assertFalse(again.isReading());
+        stepToEnd(again);
+      }
+    }
+    try (CqlPinStore otherCount = toLoad("other", new Share(1, 2), true);
+        CqlPinStore otherIds = toLoad("ids", new Share(1, 3), false)) {
+      assertProblem("load_unfinished", otherCount::bulkLoad);
+      assertProblem("load_unfinished", otherIds::bulkLoad);
+    }
+    for (int index : List.of(1, 2)) {
+      assertProblem("load_unfinished", keyspace::open);
+      try (CqlPinStore store = toLoad("new" + index, new Share(index, 3), true);
+          BulkLoad load = load(store)) {
+        IntStream.range(0, 3_000).forEach(n -> load.add(images.get(3 * n + index)));
+        stepToEnd(load);
+      }
+    }
+
+    try (CqlPinStore store = keyspace.open();
+        Cql cql = keyspace.cql()) {
+      assertConsistent(store, images.size());
+      assertEquals(
+          images.size(), new StatsTable(cql).read().stream().mapToLong(SlotRange::pins).sum());
+      assertEquals(
+          images.subList(0, 1_000).stream().map(PinImage::cid).toList(),
+          store.requests(RequestQuery.of(1), 1_000, null).requests().stream()
+              .map(PinRequest::cid)
+              .toList());
+
+      cql.write(List.of(cql.prepare("DELETE FROM pin_counts WHERE subject = 'pins'").bind()));
+      List<String> findings = new ArrayList<>();
+      List<Check.Report> reports =
+          IntStream.of(2, 0, 1)
+              .mapToObj(index ->
+                  store
+                      .check()
+                      .run(
+                          new Share(index, 3),
+                          0,
+                          Integer.MAX_VALUE,
+                          true,
+                          directory,
+                          finding -> findings.add(finding.code()),
+                          _ -> {},
+                          _ -> {}))
+              .toList();
+      assertEquals(
+          List.of(false, false, true), reports.stream().map(Check.Report::counted).toList());
+      assertEquals(images.size(), reports.stream().mapToLong(Check.Report::pins).sum());
+      assertEquals(List.of("wrong_counts"), findings);
+      assertEquals(images.size(), store.pinCount());
     }
   }
 
