@@ -72,6 +72,7 @@ class DatabaseCrashTest {
 
   private void settle() throws Exception {
     load.awaitChanges(20);
+    load.awaitChangeOfEach(stores);
     load.stop();
     long now = System.currentTimeMillis() * 1_000;
     load.await("the recovery", () -> stores.getFirst().changeHistory().settled() > now);

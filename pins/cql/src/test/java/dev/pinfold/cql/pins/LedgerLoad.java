@@ -40,6 +40,7 @@ final class LedgerLoad {
   private final Map<Long, Cid> ledger = new ConcurrentHashMap<>();
 
   private final Set<Long> followed = ConcurrentHashMap.newKeySet();
+  private final Set<CqlPinStore> acknowledging = ConcurrentHashMap.newKeySet();
   private final AtomicInteger pins = new AtomicInteger();
   private final AtomicInteger failures = new AtomicInteger();
   private final AtomicInteger feedFailures = new AtomicInteger();
@@ -96,6 +97,7 @@ final class LedgerLoad {
         record(
             store.apply(
                 new Command.Want(cid, id, true, Samples.some(1, 1), now, Samples.on("a"), null)));
+    acknowledging.add(store);
     if (number % 2 == 0) {
       long epoch = Objects.requireNonNull(pin.placements().get("a")).epoch();
       record(store.apply(new Command.Acknowledge(cid, "a", epoch, Observation.PINNED, "", 7)));
@@ -119,6 +121,12 @@ final class LedgerLoad {
   void awaitChanges(int count) throws Exception {
     int wanted = ledger.size() + count;
     await(count + " changes", () -> ledger.size() >= wanted);
+  }
+
+  /// Waits until each store has acknowledged another change.
+  void awaitChangeOfEach(List<CqlPinStore> stores) throws Exception {
+    acknowledging.clear();
+    await("a change of each store", () -> acknowledging.containsAll(stores));
   }
 
   /// Waits for a condition, and fails if a client has failed.
