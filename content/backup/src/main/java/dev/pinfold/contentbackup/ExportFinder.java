@@ -20,8 +20,9 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Consumer;
+import java.util.Objects;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Fills the [ExportQueue] with the pins of one range, from the change feed, and passes over all
@@ -123,11 +124,14 @@ final class ExportFinder {
     // The pass may reach a new pin before the change feed does.
     Instant recently =
         Collections.max(List.of(created, services.clock().instant().minus(FEED_LAG)));
-    Consumer<Pin> action =
-        pin -> examine(pin, !queue.hasRoom(false) || hasReplicaBefore(pin, recently), now);
+    Predicate<Pin> backfill = pin -> !queue.hasRoom(false) || hasReplicaBefore(pin, recently);
     boolean more = true;
     for (int i = 0; i < PASS_PAGES && more && queue.hasRoom(true); i++) {
-      more = follower.scan(pins -> pins.forEach(action));
+      more =
+          follower.scan(pins -> {
+            Map<Cid, ArchivedPin> copies = copies(pins.stream());
+            pins.forEach(pin -> examine(pin, copies.get(pin.cid()), backfill.test(pin), now));
+          });
     }
   }
 
@@ -148,25 +152,32 @@ final class ExportFinder {
   }
 
   private void examine(Map<Cid, @Nullable Pin> pins, Predicate<Pin> backfill, long now) {
+    Map<Cid, ArchivedPin> copies = copies(pins.values().stream().filter(Objects::nonNull));
     pins.forEach((cid, pin) -> {
       if (pin == null) {
         queue.remove(cid);
       } else if (backfill.test(pin) && !queue.hasRoom(true) && queue.get(cid) == null) {
         follower.rescan();
       } else {
-        examine(pin, backfill.test(pin), now);
+        examine(pin, copies.get(cid), backfill.test(pin), now);
       }
     });
   }
 
-  private void examine(Pin pin, boolean backfill, long now) {
-    List<String> holders =
-        pin.placements().entrySet().stream()
-            .filter(each -> each.getValue().status() == PlacementStatus.PINNED)
-            .map(each -> each.getKey().intern())
-            .toList();
+  private Map<Cid, ArchivedPin> copies(Stream<Pin> pins) {
+    return archive.recordOwners(pins.filter(pin -> !holders(pin).isEmpty()).toList());
+  }
+
+  private static List<String> holders(Pin pin) {
+    return pin.placements().entrySet().stream()
+        .filter(each -> each.getValue().status() == PlacementStatus.PINNED)
+        .map(each -> each.getKey().intern())
+        .toList();
+  }
+
+  private void examine(Pin pin, @Nullable ArchivedPin copy, boolean backfill, long now) {
+    List<String> holders = holders(pin);
     PinMode mode = archive.coverage().mode(pin);
-    ArchivedPin copy = holders.isEmpty() ? null : archive.recordOwners(pin);
     if (holders.isEmpty() || mode == null || !needsExport(pin.cid(), mode, copy)) {
       queue.remove(pin.cid());
       return;

@@ -160,16 +160,25 @@ public final class ContentArchive implements AutoCloseable {
     return parts.index().get(cid).best();
   }
 
-  /// Records the owners of a pin that a peer stores, and returns the best copy or null.
-  public @Nullable ArchivedPin recordOwners(Pin pin) {
-    IndexRecord record = parts.index().get(pin.cid());
-    if (record.best() != null && ContentOwners.isStored(pin)) {
-      ContentOwners current = ContentOwners.of(pin, parts.services().owners());
-      if (!record.withOwners(current).equals(record)) {
-        parts.index().change(pin.cid(), stored -> stored.withOwners(current));
+  /// Records the owners of pins that a peer stores, and returns the best copy of those with one.
+  public Map<Cid, ArchivedPin> recordOwners(List<Pin> pins) {
+    Map<Cid, IndexRecord> records = parts.index().getAll(pins.stream().map(Pin::cid).toList());
+    Map<Cid, ArchivedPin> copies = new HashMap<>();
+    for (Pin pin : pins) {
+      IndexRecord record = Objects.requireNonNull(records.get(pin.cid()));
+      ArchivedPin best = record.best();
+      if (best == null) {
+        continue;
+      }
+      copies.put(pin.cid(), best);
+      if (ContentOwners.isStored(pin)) {
+        ContentOwners current = ContentOwners.of(pin, parts.services().owners());
+        if (!record.withOwners(current).equals(record)) {
+          parts.index().change(pin.cid(), stored -> stored.withOwners(current));
+        }
       }
     }
-    return record.best();
+    return copies;
   }
 
   /// Returns the recorded owners of a CID in either version.

@@ -12,7 +12,9 @@ import dev.pinfold.pins.service.Services;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -60,6 +62,14 @@ final class ContentIndex {
 
   IndexRecord get(Cid cid) {
     return IndexRecord.of(INDEX.get(registry, CidVersions.v1(cid).toString()));
+  }
+
+  /// Reads records, concurrently if the store is remote.
+  Map<Cid, IndexRecord> getAll(List<Cid> cids) {
+    Map<Cid, IndexRecord> records = new ConcurrentHashMap<>();
+    Executor readers = services.store().isShared() ? executor : Runnable::run;
+    Tasks.forEach(readers, cids, cid -> records.put(cid, get(cid)));
+    return records;
   }
 
   IndexRecord change(Cid cid, UnaryOperator<IndexRecord> change) {

@@ -9,7 +9,7 @@ import java.util.function.Consumer;
 /// Runs work on an executor, and throws its failure in the waiting thread.
 final class Tasks {
 
-  /// The number of concurrent registry writes, which lets the store commit them in groups.
+  /// The number of concurrent registry calls, which lets the store commit writes in groups.
   private static final int CONCURRENCY = 64;
 
   private Tasks() {}
