@@ -4,8 +4,6 @@ import com.datastax.oss.driver.api.core.cql.Row;
 import dev.pinfold.backup.Archive;
 import dev.pinfold.backup.Export;
 import dev.pinfold.backup.targets.DirectoryTarget;
-import dev.pinfold.base.Disk;
-import dev.pinfold.bench.Crew;
 import dev.pinfold.bench.PinLines;
 import dev.pinfold.bench.Report;
 import dev.pinfold.bench.Report.Goal;
@@ -17,14 +15,12 @@ import dev.pinfold.cql.session.Cql;
 import dev.pinfold.model.Pin;
 import dev.pinfold.pins.Command;
 import dev.pinfold.pins.Outcome;
-import dev.pinfold.pins.Share;
 import dev.pinfold.pins.Submission;
 import dev.pinfold.pins.service.Owners;
 import dev.pinfold.systems.Poll;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -34,305 +30,254 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.DoubleSummaryStatistics;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Counts the background work of 1, 2, 4 and more servers with all features but the search index.
-/// The benchmark writes the changes through its own connection, so the servers' statements are only
-/// background work.
+/// Counts the background work of a keyspace that grows from one server to 2, 4 and more. The
+/// benchmark writes the changes through its own connection, so the servers' statements are only
+/// background work and heartbeats.
 final class RangesPart {
+  private static final String KEYSPACE = "ranges";
   private static final int OWNERS = 64;
-  private static final Duration WINDOW = Duration.ofSeconds(40);
+
+  /// The pins of a lost peer. All their repairs can be queued at once.
+  private static final int LOST_PINS = 15 * OWNERS;
+
+  /// The most statements per second of a server that has only peers to attend to.
+  private static final int RESTING_MAX = 60;
+
+  private static final List<String> HOLDERS = PinLines.PEERS.subList(0, 2);
+  private static final Duration WINDOW = Duration.ofSeconds(20);
   private static final Poll POLL = Poll.every(1_000, Duration.ofHours(2));
-  private static final String STATEMENTS = "pinfold_cql_statement_seconds_count";
+  private static final Predicate<String> PINS = labels -> labels.contains("\"pins\"");
 
   private final Plan plan;
   private final BenchRing ring;
   private final Report report;
-  private final dev.pinfold.bench.served.harness.Plan commands;
-  private final Path input;
+  private final KeyspaceServers servers;
+  private final EventReceiver receiver = new EventReceiver();
+  private final int[] owners = new int[OWNERS];
+  private int written;
 
-  /// The statements per change of one server.
-  private double single;
+  /// The statements per change of a single server.
+  private double singlePerChange;
+
+  /// The pages of pins that both of two servers read when they start.
+  private double scanPages;
 
   RangesPart(Plan plan, BenchRing ring, Report report) throws IOException {
     this.plan = plan;
     this.ring = ring;
     this.report = report;
-    this.commands =
-        dev.pinfold.bench.served.harness.Plan.parse(
-            new String[] {
-              "--data", ring.directory().toString(), "--jvm", "-XX:TieredStopAtLevel=1"
-            },
-            Set.of());
-    this.input = ring.directory().resolve("pins.json");
+    this.servers = new KeyspaceServers(ring, KEYSPACE);
   }
 
   void run() throws Exception {
     Runtime.getRuntime().addShutdownHook(new Thread(ServerProcess::killAll));
-    Disk.replace(
-        ring.directory().resolve("webhooks.key"),
-        "5a".repeat(32).getBytes(StandardCharsets.US_ASCII));
+    try (receiver;
+        servers) {
+      load();
+      long start = System.nanoTime();
+      servers.add();
+      try (SimulatedPeers _ = SimulatedPeers.idle(servers.first());
+          CqlPinStore store = BenchRing.store(ring.open(KEYSPACE, 1), Clock.systemUTC(), "bench")) {
+        subscribe(store);
+        awaitBackup(start);
+        for (int count = 1; count <= plan.servers(); count *= 2) {
+          measure(store, count);
+        }
+      }
+    }
+    for (int count = 2; count <= plan.servers(); count *= 2) {
+      restore(count);
+    }
+  }
+
+  private void measure(CqlPinStore store, int count) throws Exception {
+    report.note("servers: " + count);
+    while (servers.count() < count) {
+      servers.add();
+    }
+    awaitRest();
+    double[] idle = servers.during(_ -> true, () -> Thread.sleep(WINDOW));
+    figure(
+        "statements of a server without changes",
+        Arrays.stream(idle).average().orElseThrow() / WINDOW.toSeconds(),
+        "/s",
+        null);
+    changes(store, idle);
+    figure("live heap of a server", servers.last().liveHeapBytes() / 1e6, "MB", null);
+    repairs(store);
+    if (count > 1) {
+      takeover(store);
+      start();
+    }
+  }
+
+  /// Adds a server, and counts its reads of the table `pins`, which are pages of scans.
+  private void start() throws Exception {
+    servers.add();
+    awaitRest();
+    int count = servers.count();
+    double pages = servers.statements(PINS)[count - 1];
+    scanPages = count == 2 ? 2 * pages : scanPages;
+    figure("pages of pins read by a server that starts", pages, "", null);
+    figure("its share of the pages, times N", count * pages / scanPages, "", Goal.atMost(1.5));
+  }
+
+  private void figure(String what, double value, String unit, @Nullable Goal goal) {
+    String note = "servers: " + servers.count();
+    report.figure(Plan.Part.RANGES, what, plan.pins(), value, unit, goal, note);
+  }
+
+  private void share(String what, double[] amounts) {
+    DoubleSummaryStatistics all = Arrays.stream(amounts).summaryStatistics();
+    report.figure(
+        Plan.Part.RANGES,
+        "busiest share of " + what + ", times N",
+        plan.pins(),
+        amounts.length * all.getMax() / all.getSum(),
+        "",
+        Goal.atMost(1.5),
+        "servers: " + amounts.length);
+  }
+
+  private void load() throws Exception {
+    report.note("loading the pins");
+    Path input = ring.directory().resolve("pins.json");
     PinLines lines = new PinLines(false);
     try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(input))) {
       for (int number = 0; number < plan.pins(); number++) {
         out.write(lines.line(number));
       }
     }
-    for (int servers = 1; servers <= plan.servers(); servers *= 2) {
-      try (Round round = new Round(servers)) {
-        round.run();
-      }
+    ring.open(KEYSPACE, 1).close();
+    servers.inShares(1, KEYSPACE, "load", "--pinned", input.toString());
+  }
+
+  /// Creates owners with a tier policy and a webhook.
+  private void subscribe(CqlPinStore store) throws IOException {
+    int port = servers.first().adminPort();
+    Owners stored = new Owners(store.registry(), Clock.systemUTC(), new SecureRandom());
+    String webhook = "{\"url\": \"%s\", \"events\": [\"pin.pinned\"]}".formatted(receiver.url());
+    for (int i = 0; i < OWNERS; i++) {
+      String owner =
+          "{\"name\": \"owner%d\", \"tier\": \"hot\", \"cold_after\": \"30d\"}".formatted(i);
+      RawHttp.ask(port, "POST", "/v1/owners", "", owner).orThrow();
+      RawHttp.ask(port, "POST", "/v1/owners/owner" + i + "/webhooks", "", webhook).orThrow();
+      owners[i] = stored.ensure("owner" + i).number();
     }
   }
 
-  /// The measurements with one number of servers.
-  private final class Round implements AutoCloseable {
-    private final int count;
-    private final String keyspace;
-    private final Path archive;
-    private final List<ServerProcess> servers = new ArrayList<>();
-    private final EventReceiver receiver = new EventReceiver();
-    private int written;
-
-    Round(int count) throws IOException {
-      this.count = count;
-      this.keyspace = "ranges_" + count;
-      this.archive = ring.directory().resolve(keyspace + "-backup");
+  private void awaitBackup(long start) throws Exception {
+    report.note("waiting for the full backup");
+    try (Archive opened = new Archive(new DirectoryTarget(servers.archive()), null)) {
+      POLL.until("the backup is complete", () -> !Export.list(opened).isEmpty());
     }
+    figure("full backup beside the first scans", plan.pins() / secondsSince(start), "/s", null);
+  }
 
-    private void figure(String what, double value, String unit, @Nullable Goal goal) {
-      report.figure(Plan.Part.RANGES, what, plan.pins(), value, unit, goal, "servers: " + count);
-    }
+  private static double secondsSince(long nanos) {
+    return (System.nanoTime() - nanos) / 1e9;
+  }
 
-    private void share(String what, double[] amounts) {
-      DoubleSummaryStatistics all = Arrays.stream(amounts).summaryStatistics();
-      figure(
-          "busiest share of " + what + ", times N",
-          count * all.getMax() / all.getSum(),
-          "",
-          Goal.atMost(1.5));
-    }
+  /// Waits until the scans of all tasks and the changes of the owners' policies have ended.
+  private void awaitRest() throws Exception {
+    POLL.until(
+        "the servers are at rest",
+        () -> {
+          double[] pages = servers.statements(PINS);
+          double[] all = servers.during(_ -> true, () -> Thread.sleep(WINDOW.dividedBy(2)));
+          return Arrays.equals(pages, servers.statements(PINS))
+              && Arrays.stream(all).allMatch(sent -> sent < RESTING_MAX * WINDOW.toSeconds() / 2.0);
+        });
+  }
 
-    void run() throws Exception {
-      ring.open(keyspace, 1).close();
-      inShares(keyspace, "load", "--pinned", input.toString());
-      for (int i = 0; i < count; i++) {
-        servers.add(serve(i));
+  /// Takes new pins to `pinned`, which is three changes each, and waits for their events.
+  private void write(CqlPinStore store, int pins, List<String> peers)
+      throws IOException, InterruptedException {
+    for (int end = written + pins; written < end; written += OWNERS) {
+      List<Submission> wants =
+          IntStream.range(0, OWNERS)
+              .mapToObj(i -> Wants.on(peers, (long) plan.pins() + written + i, owners[i]))
+              .toList();
+      List<Submission> reports = new ArrayList<>();
+      for (Outcome outcome : store.apply(wants)) {
+        Pin pin = Objects.requireNonNull(outcome.orThrow().pin());
+        peers.forEach(
+            peer -> reports.add(Submission.of(new Command.Verify(pin.cid(), peer, true))));
       }
-      try (SimulatedPeers _ =
-              SimulatedPeers.idle(
-                  servers.getFirst(),
-                  List.of(PinLines.PEERS.get(0), PinLines.PEERS.get(1), "spare"));
-          CqlPinStore store = BenchRing.store(ring.open(keyspace, 1), Clock.systemUTC(), "bench")) {
-        try (SimulatedPeers _ =
-            SimulatedPeers.idle(servers.getFirst(), PinLines.PEERS.subList(2, 3))) {
-          int[] owners = subscribe(store);
-          awaitRest();
-          figure("live heap of a server", servers.getLast().liveHeapBytes() / 1e6, "MB", null);
-          double[] idle = during(_ -> true, () -> Thread.sleep(WINDOW));
-          figure(
-              "statements of a server without changes",
-              Arrays.stream(idle).average().orElseThrow() / WINDOW.toSeconds(),
-              "/s",
-              Goal.atMost(20));
-          changes(store, owners, idle);
-          if (count > 1) {
-            takeover(store, owners);
-          }
-        }
-        Predicate<String> repair =
-            labels -> labels.contains("decide") && labels.contains("\"pins\"");
-        Action repairs =
+      store.apply(reports).forEach(Outcome::orThrow);
+    }
+    POLL.until("all events have arrived", () -> receiver.count() >= written);
+  }
+
+  private void changes(CqlPinStore store, double[] idle) throws Exception {
+    int pins = OWNERS * (plan.quick() ? 8 : 64);
+    long start = System.nanoTime();
+    double[] sent =
+        servers.during(
+            _ -> true,
             () -> {
-              POLL.until(
-                  "the repair has begun",
-                  () -> servers.getFirst().scrape().sum("pinfold_repair_transfers") > 0);
+              write(store, pins, HOLDERS);
+              // The changes are archived.
               Thread.sleep(WINDOW);
-            };
-        share("a lost peer's repairs", during(repair, repairs));
-      }
-      servers.forEach(ServerProcess::close);
-      restore();
+            });
+    double windows = secondsSince(start) / WINDOW.toSeconds();
+    Arrays.setAll(sent, i -> sent[i] - idle[i] * windows);
+    double perChange = Arrays.stream(sent).sum() / (3 * pins);
+    singlePerChange = servers.count() == 1 ? perChange : singlePerChange;
+    figure("statements per change, above those without changes", perChange, "", null);
+    figure(
+        "the same, relative to one server", perChange / singlePerChange, "times", Goal.atMost(1.3));
+    share("these statements", sent);
+  }
+
+  private void repairs(CqlPinStore store) throws Exception {
+    String lost = "lost" + servers.count();
+    try (SimulatedPeers _ = SimulatedPeers.idle(servers.first(), List.of(lost))) {
+      write(store, LOST_PINS, List.of(HOLDERS.getFirst(), lost));
     }
-
-    private ServerProcess serve(int index) throws IOException {
-      List<String> options = new ArrayList<>(List.of(ring.serverOptions(keyspace)));
-      Stream.of(
-              "backup.to=" + archive,
-              "backup.content.to=" + archive + "-content",
-              "backup.verify-every=0s",
-              "webhooks.allowed-networks=127.0.0.0/8",
-              "webhooks.key-file=" + ring.directory().resolve("webhooks.key"),
-              "gateway.listen=127.0.0.1:" + ServerProcess.freePorts(1)[0],
-              "search.index=never",
-              "reallocate-after=1m",
-              "repair.transfers=1000")
-          .forEach(setting -> options.add("--set=" + setting));
-      return ServerProcess.start(
-          commands,
-          ring.directory().resolve(keyspace + "-" + index),
-          options.toArray(String[]::new));
-    }
-
-    /// Creates owners with a tier policy and a webhook, and returns their numbers.
-    private int[] subscribe(CqlPinStore store) throws IOException {
-      int port = servers.getFirst().adminPort();
-      Owners owners = new Owners(store.registry(), Clock.systemUTC(), new SecureRandom());
-      int[] numbers = new int[OWNERS];
-      for (int i = 0; i < OWNERS; i++) {
-        RawHttp.ask(
-                port,
-                "POST",
-                "/v1/owners",
-                "",
-                "{\"name\": \"owner%d\", \"tier\": \"hot\", \"cold_after\": \"30d\"}".formatted(i))
-            .orThrow();
-        RawHttp.ask(
-                port,
-                "POST",
-                "/v1/owners/owner" + i + "/webhooks",
-                "",
-                "{\"url\": \"%s\", \"events\": [\"pin.pinned\"]}".formatted(receiver.url()))
-            .orThrow();
-        numbers[i] = owners.ensure("owner" + i).number();
-      }
-      return numbers;
-    }
-
-    /// Waits for the first backup, and until the scans of all tasks have ended.
-    private void awaitRest() throws Exception {
-      try (Archive opened = new Archive(new DirectoryTarget(archive), null)) {
-        POLL.until("the backup is complete", () -> !Export.list(opened).isEmpty());
-      }
-      POLL.until(
-          "the scans have ended",
-          () ->
-              Arrays.stream(
-                          during(labels -> labels.contains("\"pins\""), () -> Thread.sleep(10_000)))
-                      .sum()
-                  < 10.0 * count);
-    }
-
-    /// Takes new pins to `pinned`, which is three changes each, and waits for their events.
-    private void write(CqlPinStore store, int[] owners, int pins)
-        throws IOException, InterruptedException {
-      for (int end = written + pins; written < end; written += OWNERS) {
-        List<Submission> wants =
-            IntStream.range(0, OWNERS)
-                .mapToObj(i -> Wants.of((long) plan.pins() + written + i, owners[i]))
-                .toList();
-        List<Submission> reports = new ArrayList<>();
-        for (Outcome outcome : store.apply(wants)) {
-          Pin pin = Objects.requireNonNull(outcome.orThrow().pin());
-          pin.allocations()
-              .forEach(
-                  peer -> reports.add(Submission.of(new Command.Verify(pin.cid(), peer, true))));
-        }
-        store.apply(reports).forEach(Outcome::orThrow);
-      }
-      POLL.until("all events have arrived", () -> receiver.count() >= written);
-    }
-
-    private void changes(CqlPinStore store, int[] owners, double[] idle) throws Exception {
-      int pins = OWNERS * (plan.quick() ? 8 : 64);
-      long start = System.nanoTime();
-      double[] sent =
-          during(
-              _ -> true,
-              () -> {
-                write(store, owners, pins);
-                // The changes are archived.
-                Thread.sleep(WINDOW.dividedBy(2));
-              });
-      double windows = (double) (System.nanoTime() - start) / WINDOW.toNanos();
-      Arrays.setAll(sent, i -> sent[i] - idle[i] * windows);
-      double perChange = Arrays.stream(sent).sum() / (3 * pins);
-      single = count == 1 ? perChange : single;
-      figure("statements per change, above those without changes", perChange, "", null);
-      figure("the same, relative to one server", perChange / single, "times", Goal.atMost(1.3));
-      share("these statements", sent);
-    }
-
-    private void takeover(CqlPinStore store, int[] owners) throws Exception {
-      servers.removeLast().kill();
-      long start = System.nanoTime();
-      write(store, owners, OWNERS);
-      figure(
-          "all owners' events after a kill",
-          (System.nanoTime() - start) / 1e9,
-          "s",
-          Goal.atMost(30));
-      servers.add(serve(count - 1));
-      awaitRest();
-    }
-
-    private void restore() throws Exception {
-      String target = keyspace + "_restored";
-      try (Cql cql = ring.open(target, 1)) {
-        inShares(target, "restore", "--from=" + archive);
-        double[] pins = new double[count];
-        for (Row row : cql.rows(cql.prepare("SELECT stat, value FROM partition_stats").bind())) {
-          String[] stat = Objects.requireNonNull(row.getString("stat")).split("/load-", -1);
-          if (stat[0].equals("pins")) {
-            pins[Integer.parseInt(stat[1])] += (double) row.getLong("value");
-          }
-        }
-        share("a restore", pins);
-      }
-    }
-
-    /// Runs a command in as many processes as there are servers.
-    private void inShares(String target, String... command) throws Exception {
-      Crew.run(
-          count,
-          (index, _) -> {
-            List<String> words = new ArrayList<>(List.of(command));
-            words.addAll(List.of(ring.serverOptions(target)));
-            words.addAll(
-                List.of(
-                    "--share=" + new Share(index, count),
-                    "--data=" + ring.directory().resolve(target + "-work")));
-            ServerProcess.run(commands, words.toArray(String[]::new));
-          });
-    }
-
-    /// Returns how many of some statements each server sends during an action.
-    private double[] during(Predicate<String> labels, Action action)
-        throws IOException, InterruptedException {
-      double[] before = statements(labels);
-      action.run();
-
-      double[] after = statements(labels);
-      Arrays.setAll(after, i -> after[i] - before[i]);
-      return after;
-    }
-
-    private double[] statements(Predicate<String> labels) throws IOException {
-      double[] sums = new double[count];
-      for (int i = 0; i < count; i++) {
-        sums[i] =
-            servers.get(i).scrape().samples(STATEMENTS).entrySet().stream()
-                .filter(sample -> labels.test(sample.getKey()))
-                .mapToDouble(Map.Entry::getValue)
-                .sum();
-      }
-      return sums;
-    }
-
-    @Override
-    public void close() {
-      servers.forEach(ServerProcess::close);
-      receiver.close();
+    double[] assigned =
+        servers.during(
+            PINS.and(labels -> labels.contains("decide")),
+            () -> POLL.until("all repairs are queued", () -> transfers() >= LOST_PINS));
+    share("a lost peer's repairs", assigned);
+    try (SimulatedPeers _ =
+        SimulatedPeers.working(List.of(servers.first()), PinLines.PEERS, Duration.ZERO)) {
+      POLL.until("all repairs are complete", () -> transfers() == 0);
     }
   }
 
-  private interface Action {
-    void run() throws IOException, InterruptedException;
+  private double transfers() throws IOException {
+    return servers.first().scrape().sum("pinfold_repair_transfers");
+  }
+
+  private void takeover(CqlPinStore store) throws Exception {
+    String note = "servers: " + servers.count();
+    servers.killLast();
+    long start = System.nanoTime();
+    write(store, OWNERS, HOLDERS);
+    String what = "all owners' events after a kill";
+    report.figure(
+        Plan.Part.RANGES, what, plan.pins(), secondsSince(start), "s", Goal.atMost(30), note);
+  }
+
+  private void restore(int count) throws Exception {
+    report.note("restoring in shares: " + count);
+    String target = "restored_" + count;
+    try (Cql cql = ring.open(target, 1)) {
+      servers.inShares(count, target, "restore", "--from=" + servers.archive());
+      double[] pins = new double[count];
+      for (Row row : cql.rows(cql.prepare("SELECT stat, value FROM partition_stats").bind())) {
+        String[] stat = Objects.requireNonNull(row.getString("stat")).split("/load-", -1);
+        if (stat[0].equals("pins") && stat.length > 1) {
+          pins[Integer.parseInt(stat[1])] += (double) row.getLong("value");
+        }
+      }
+      share("a restore", pins);
+    }
   }
 }

@@ -20,6 +20,15 @@ final class Wants {
   /// One that is made now.
   static Submission of(long number, int owner) {
     Imported pin = PINS.imported(number);
+    return of(pin, pin.allocations(), number, owner);
+  }
+
+  /// Returns a request that is allocated to the given peers.
+  static Submission on(List<String> peers, long number, int owner) {
+    return of(PINS.imported(number), peers, number, owner);
+  }
+
+  private static Submission of(Imported pin, List<String> peers, long number, int owner) {
     return Submission.of(
         new Command.Want(
             pin.cid(),
@@ -27,7 +36,7 @@ final class Wants {
             true,
             pin.spec(),
             pin.created(),
-            Allocator.fixed(pin.allocations(), PinLines.PEERS),
+            Allocator.fixed(peers, PinLines.PEERS),
             null));
   }
 

@@ -1,0 +1,127 @@
+package dev.pinfold.bench.cql;
+
+import dev.pinfold.base.Disk;
+import dev.pinfold.bench.Crew;
+import dev.pinfold.bench.served.harness.Plan;
+import dev.pinfold.bench.served.harness.ServerProcess;
+import dev.pinfold.pins.Share;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/// The server processes of one keyspace, with all features but the search index.
+final class KeyspaceServers implements AutoCloseable {
+  private static final String STATEMENTS = "pinfold_cql_statement_seconds_count";
+
+  /// Something that happens while statements are counted.
+  interface Action {
+    void run() throws IOException, InterruptedException;
+  }
+
+  private final BenchRing ring;
+  private final String keyspace;
+  private final Plan commands;
+  private final Path key;
+  private final List<ServerProcess> servers = new ArrayList<>();
+
+  KeyspaceServers(BenchRing ring, String keyspace) throws IOException {
+    this.ring = ring;
+    this.keyspace = keyspace;
+    this.commands =
+        Plan.parse(
+            new String[] {
+              "--data", ring.directory().toString(), "--jvm", "-XX:TieredStopAtLevel=1"
+            },
+            Set.of());
+    this.key = ring.directory().resolve("webhooks.key");
+    Disk.replace(key, "5a".repeat(32).getBytes(StandardCharsets.US_ASCII));
+  }
+
+  /// Returns the directory of the keyspace's backups.
+  Path archive() {
+    return ring.directory().resolve(keyspace + "-backup");
+  }
+
+  int count() {
+    return servers.size();
+  }
+
+  ServerProcess first() {
+    return servers.getFirst();
+  }
+
+  ServerProcess last() {
+    return servers.getLast();
+  }
+
+  /// Starts another server, and waits until it is ready.
+  void add() throws IOException {
+    List<String> options = new ArrayList<>(List.of(ring.serverOptions(keyspace)));
+    Stream.of(
+            "backup.to=" + archive(),
+            "backup.content.to=" + archive() + "-content",
+            "backup.verify-every=0s",
+            "webhooks.allowed-networks=127.0.0.0/8",
+            "webhooks.key-file=" + key,
+            "gateway.listen=127.0.0.1:" + ServerProcess.freePorts(1)[0],
+            "search.index=never",
+            "reallocate-after=1m",
+            "repair.transfers=1000")
+        .forEach(setting -> options.add("--set=" + setting));
+    Path data = ring.directory().resolve(keyspace + "-" + count());
+    servers.add(ServerProcess.start(commands, data, options.toArray(String[]::new)));
+  }
+
+  void killLast() throws InterruptedException {
+    servers.removeLast().kill();
+  }
+
+  /// Runs a command on a keyspace in several processes, each with its `--share`.
+  void inShares(int shares, String target, String... command) throws Exception {
+    Crew.run(
+        shares,
+        (index, _) -> {
+          List<String> words = new ArrayList<>(List.of(command));
+          words.addAll(List.of(ring.serverOptions(target)));
+          words.add("--share=" + new Share(index, shares));
+          words.add("--data=" + ring.directory().resolve(target + "-work"));
+          ServerProcess.run(commands, words.toArray(String[]::new));
+        });
+  }
+
+  /// Returns how many of some statements each server sends during an action.
+  double[] during(Predicate<String> labels, Action action)
+      throws IOException, InterruptedException {
+    double[] before = statements(labels);
+    action.run();
+
+    double[] after = statements(labels);
+    Arrays.setAll(after, i -> after[i] - before[i]);
+    return after;
+  }
+
+  /// Returns how many of some statements each server has sent since its start.
+  double[] statements(Predicate<String> labels) throws IOException {
+    double[] sums = new double[count()];
+    for (int i = 0; i < sums.length; i++) {
+      sums[i] =
+          servers.get(i).scrape().samples(STATEMENTS).entrySet().stream()
+              .filter(sample -> labels.test(sample.getKey()))
+              .mapToDouble(Map.Entry::getValue)
+              .sum();
+    }
+    return sums;
+  }
+
+  @Override
+  public void close() {
+    servers.forEach(ServerProcess::close);
+  }
+}
