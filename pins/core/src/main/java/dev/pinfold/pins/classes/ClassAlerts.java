@@ -1,6 +1,5 @@
 package dev.pinfold.pins.classes;
 
-import com.github.benmanes.caffeine.cache.Cache;
 import dev.pinfold.base.Interval;
 import dev.pinfold.model.Tier;
 import dev.pinfold.pins.PinStore;
@@ -12,8 +11,11 @@ import dev.pinfold.pins.records.RecordCache;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.function.Supplier;
 
 /// Finds the peers and storage classes whose configuration prevents a proper placement.
@@ -26,6 +28,7 @@ public final class ClassAlerts {
   public static final String UNDEFINED = "class_undefined";
 
   private static final Duration INTERVAL = Duration.ofSeconds(2);
+  private static final int OWNERS_PER_STEP = 64;
 
   /// A firing alert, whose subject is a peer id, a class name or a tier.
   public record Alert(String name, String subject, String message) {}
@@ -34,7 +37,8 @@ public final class ClassAlerts {
   private final PinStore store;
   private final Supplier<Candidates> candidates;
   private final int defaultMin;
-  private final Cache<String, Boolean> inUse = RecordCache.create();
+  private final Map<String, UseSearch> searches = new HashMap<>();
+  private final Clock clock;
   private final Interval refreshes;
   private volatile List<String> used = List.of();
 
@@ -47,6 +51,7 @@ public final class ClassAlerts {
     this.refreshes = new Interval(clock, INTERVAL);
     this.records = new ClassRecords(registry);
     this.store = store;
+    this.clock = clock;
     this.candidates = candidates;
     this.defaultMin = defaultMin;
   }
@@ -58,7 +63,7 @@ public final class ClassAlerts {
       used =
           records.usedClasses().stream()
               .filter(name -> eligible(snapshot, name) < required(snapshot, name))
-              .filter(name -> inUse.get(name, this::isInUse))
+              .filter(name -> searches.computeIfAbsent(name, UseSearch::new).step())
               .toList();
     }
     return false;
@@ -123,16 +128,44 @@ public final class ClassAlerts {
     return alerts;
   }
 
-  private boolean isInUse(String name) {
-    boolean[] found = {false};
-    records.forEach(
-        setting -> {
-          Integer account = setting.accounts().get(name);
-          found[0] =
-              found[0]
-                  || setting.storageClass().equals(name)
-                  || (account != null && store.usage().of(account).pins() > 0);
-        });
-    return found[0];
+  /// Searches the owners for one that uses a class, a page at a time. It stays at the owner that it
+  /// has found, so the cost of a step does not grow with the number of owners.
+  private final class UseSearch {
+    private final String name;
+    private final Interval pause = new Interval(clock, RecordCache.TTL);
+    private String after = "";
+    private boolean found;
+
+    UseSearch(String name) {
+      this.name = name;
+    }
+
+    /// Returns whether the class is known to be in use.
+    boolean step() {
+      if (!pause.isDue()) {
+        return found;
+      }
+      SortedMap<String, ClassRecords.Setting> page = records.page(after, OWNERS_PER_STEP);
+      for (Map.Entry<String, ClassRecords.Setting> owner : page.entrySet()) {
+        if (isUsedBy(owner.getValue())) {
+          pause.restart();
+          found = true;
+          return true;
+        }
+        after = owner.getKey();
+      }
+      found = false;
+      if (page.size() < OWNERS_PER_STEP) {
+        after = "";
+        pause.restart();
+      }
+      return false;
+    }
+
+    private boolean isUsedBy(ClassRecords.Setting setting) {
+      Integer account = setting.accounts().get(name);
+      return setting.storageClass().equals(name)
+          || (account != null && store.usage().of(account).pins() > 0);
+    }
   }
 }

@@ -15,7 +15,6 @@ import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -183,13 +182,8 @@ public final class ClassRecords {
     }
   }
 
-  void forEach(Consumer<Setting> visitor) {
-    SETTINGS.forEach(
-        registry,
-        (id, setting) -> {
-          if (!id.equals(ACCOUNTS)) {
-            visitor.accept(setting);
-          }
-        });
+  /// Returns the settings of the owners after an id, in the order of their ids.
+  SortedMap<String, Setting> page(String after, int max) {
+    return SETTINGS.list(registry, after, max).headMap(ACCOUNTS);
   }
 }

@@ -110,6 +110,28 @@ class TierMovesTest {
   }
 
   @Test
+  void alerts_manyOwnersWithoutPins_findTheOneThatUsesTheTier() {
+    joinHotAndCold();
+    setPolicy(Tier.COLD, 0);
+    for (int i = 0; i < 150; i++) {
+      fleet
+          .services
+          .classes()
+          .setPolicy(
+              fleet.services.owners().ensure("idle" + i).number(),
+              new TierPolicy(Tier.COLD, Duration.ZERO, Duration.ZERO));
+    }
+    fleet.stop("cold");
+    fleet.run(4);
+    assertEquals(List.of(), fleet.services.classAlerts().list());
+    fleet.pin(1, 1);
+    fleet.run(40);
+    assertEquals(
+        List.of(ClassAlerts.TIER_SHORT_OF_PEERS),
+        fleet.services.classAlerts().list().stream().map(ClassAlerts.Alert::name).toList());
+  }
+
+  @Test
   void pin_tierIsFull_isMisplacedUntilThereIsRoom() {
     joinHotAndCold();
     setPolicy(Tier.HOT, 0);
