@@ -203,7 +203,7 @@ public final class ChangeHistory {
     Stored state = asOf(cid, history.now(cid), number);
     Pin pin = state.pin();
     if (pin != null) {
-      List<PinEvent> happened = upTo(events.of(cid, PinImage.EVENTS_MAX), pin.updated());
+      List<PinEvent> happened = upTo(events.numbered(cid, PinImage.EVENTS_MAX), state.number());
       withRequests(
           state,
           requests ->
@@ -213,8 +213,13 @@ public final class ChangeHistory {
     requireRetained(number);
   }
 
-  private static List<PinEvent> upTo(List<PinEvent> events, Instant time) {
-    return events.stream().filter(event -> !event.at().isAfter(time)).toList();
+  /// The events' times would not do, because a change can be applied after one that has started
+  /// later.
+  private static List<PinEvent> upTo(List<Events.Numbered> events, long number) {
+    return events.stream()
+        .filter(each -> each.number() <= number)
+        .map(Events.Numbered::event)
+        .toList();
   }
 
   private static Map<Cid, List<PinChange>> byPin(List<PinChange> changes) {
@@ -290,7 +295,7 @@ public final class ChangeHistory {
   /// Writes the consecutive changes of one pin.
   private void write(List<Step> steps, ObjLongConsumer<byte[]> sink) {
     Cid cid = steps.getFirst().change().cid();
-    List<PinEvent> all = events.of(cid, PinImage.EVENTS_MAX);
+    List<Events.Numbered> all = events.numbered(cid, PinImage.EVENTS_MAX);
     for (Step step : steps) {
       PinChange change = step.change();
       Stored state = step.state();
@@ -298,7 +303,8 @@ public final class ChangeHistory {
           state,
           requests -> {
             PinImage image =
-                new PinImage(cid, state.pin(), requests, upTo(all, change.at()), state.version());
+                new PinImage(
+                    cid, state.pin(), requests, upTo(all, change.number()), state.version());
             sink.accept(
                 step.base() == 0
                     ? BackupLines.pin(image)

@@ -24,8 +24,10 @@ import dev.pinfold.pins.state.StateImport;
 import dev.pinfold.pins.testkit.Samples;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.time.Clock;
+import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -48,13 +50,17 @@ class ChangeHistoryTest {
   private Severed cql;
   private CqlPinStore store;
   private long start;
+  private volatile Duration behind = Duration.ZERO;
 
   @BeforeEach
   void open() {
     Cluster cluster = Cluster.asScylla();
     cluster.clear();
     cql = new Severed(cluster.cql());
-    store = CqlPinStore.open(cql, new PinRules(RetryPolicy.DEFAULT), Clock.systemUTC(), "test");
+    InstantSource clock = () -> Instant.now().minus(behind);
+    store =
+        CqlPinStore.open(
+            cql, new PinRules(RetryPolicy.DEFAULT), clock.withZone(ZoneOffset.UTC), "test");
     start = store.changeHistory().settled();
   }
 
@@ -116,6 +122,24 @@ class ChangeHistoryTest {
     }
     assertIterableEquals(seen, lines("{\"pin\""));
     assertEquals(40, lines("{\"operation\"").size());
+  }
+
+  @Test
+  void read_changeWithEarlierTimeThanItsPredecessor_hasAllEvents() {
+    Cid cid = Samples.v1(1);
+    for (int owner = 1; owner <= 2; owner++) {
+      behind = Duration.ofSeconds(2L * (owner - 1));
+      RequestId id = RequestId.of(System.currentTimeMillis(), owner, 1);
+      store
+          .apply(
+              new Command.Want(
+                  cid, id, true, Samples.some(1, 1), Instant.EPOCH, Samples.on("a"), null))
+          .orThrow();
+    }
+    behind = Duration.ZERO;
+    PinImage image = store.images(List.of(store.pin(cid)), PinImage.EVENTS_MAX).getFirst();
+    assertTrue(image.events().getFirst().at().isBefore(image.events().getLast().at()));
+    assertEquals(text(BackupLines.pin(image)), lines("{\"pin\"").getLast());
   }
 
   @Test

@@ -122,6 +122,12 @@ public final class Events {
     return all;
   }
 
+  /// Returns the events of a CID with the numbers of their changes, the newest first.
+  public List<Numbered> numbered(Cid cid, int max) {
+    int most = Math.clamp(max, 1, KEPT);
+    return events(cql.rows(of(read, cid).setInt("most", most).build()), most);
+  }
+
   /// Events of a CID in a partition where it is not looked for, the newest first.
   public List<PinEvent> elsewhere(int slot, Cid cid) {
     return newest(cql.rows(of(read, cid).setInt("slot", slot).setInt("most", KEPT).build()), KEPT);
@@ -132,7 +138,7 @@ public final class Events {
   }
 
   /// An event with the number of its change.
-  private record Numbered(long number, PinEvent event) {}
+  public record Numbered(long number, PinEvent event) {}
 
   /// Decodes at most `max` events, the newest first.
   private static List<Numbered> events(Iterable<Row> rows, int max) {
