@@ -71,11 +71,11 @@ final class PlanPrinter {
   /// Prints the plan as human-readable tables.
   void text(CapacityPlan plan) {
     cluster(plan);
+    findings(plan.findings());
     tables(plan.tables());
     work(plan);
     tasks(plan.tasks());
     drivers(plan.drivers());
-    findings(plan.findings());
     line("Measured %s on %s.", sizes.date(), sizes.engine());
     BASIS.forEach(output::line);
   }
@@ -103,7 +103,9 @@ final class PlanPrinter {
     fact("writes per node", Quantity.count(cluster.writesOfNode()) + " rows/s");
     fact("Pinfold servers", Quantity.count(plan.workload().servers()));
     Processors processors = plan.processors();
-    fact("server cores", Quantity.count(Math.ceil(processors.serverCores())) + " in all");
+    fact(
+        "server cores",
+        Quantity.count(Math.ceil(processors.serverCores())) + " in all, for the changes");
     fact(
         "database cores",
         String.format(
@@ -125,7 +127,7 @@ final class PlanPrinter {
     fact(
         "consistency check",
         Quantity.time(tasks.checkSeconds())
-            + ", "
+            + "; without --share, it needs "
             + Quantity.bytes(tasks.checkBytes())
             + " of temporary files");
     output.line("");

@@ -157,7 +157,7 @@ final class Findings {
           "servers",
           Quantity.count(servers) + " servers",
           Quantity.count(SERVERS_WARNED),
-          "reading a count queries every server's row, so it takes longer; prefer fewer, larger servers");
+          "reading a count queries every server's row, so it takes longer; faster servers would reduce their number");
     }
   }
 

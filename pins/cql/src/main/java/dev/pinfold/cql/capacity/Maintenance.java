@@ -7,7 +7,7 @@ import dev.pinfold.pins.Share;
 ///
 /// @param peerRepairSeconds the time to reassign the pins of a lost peer, without their transfer
 /// @param backupBytes the size of a full backup before compression
-/// @param checkBytes the temporary disk space of a consistency check on one machine
+/// @param checkBytes the temporary disk space of a consistency check that is not divided
 public record Maintenance(
     double peerRepairSeconds,
     double backupSeconds,

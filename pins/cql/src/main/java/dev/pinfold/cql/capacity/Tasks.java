@@ -1,5 +1,6 @@
 package dev.pinfold.cql.capacity;
 
+import dev.pinfold.cql.pins.StoreBounds;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -19,7 +20,7 @@ final class Tasks {
   /// The default interval between the reads of all peers' records.
   private static final double PEER_POLL_SECONDS = 7.5;
 
-  private static final String ADD_SERVERS = "add servers";
+  private static final String FASTER_SERVERS = "use faster servers, or several keyspaces";
   private static final String FEWER_PEERS = "use fewer, larger peers, or a longer heartbeat";
 
   private final double servers;
@@ -42,7 +43,7 @@ final class Tasks {
     tasks.divided("usage-ledger", "owners' days", demand.owners() / DAY, 80);
     tasks.divided(
         "reconciler disk-space owner-removals class-changes",
-        "pins of a lost peer, in a day",
+        "pins of a lost peer",
         demand.pins() * demand.copies() / demand.peers() / DAY,
         Maintenance.REPAIR_RATE);
     tasks.divided(
@@ -57,26 +58,24 @@ final class Tasks {
         "changes",
         changes,
         8_000,
-        Math.min(tasks.servers, 1 / largest),
-        "one server sends all events of an owner, in order; add servers, or split the largest owner");
+        1 / largest,
+        "one server sends all events of an owner, so split the largest owner");
     tasks.add(
         "backup-content-archive",
         TaskLoad.Scope.DIVIDED,
         "reviewed pins",
         demand.pins() / REVIEW_SECONDS,
         1_000,
-        Math.min(tasks.servers, PACK_RANGES),
-        "up to 256 servers review the content backup; add servers, or raise operations-kept");
+        PACK_RANGES,
+        "up to 256 servers review the content backup; raise operations-kept, the time in which a review must see the events of a removed pin");
     tasks.add(
         "backup-exports",
         TaskLoad.Scope.DIVIDED,
-        "pins, in a day",
+        "pins of the daily full backup",
         demand.requests() / DAY,
         Maintenance.BACKUP_RATE,
-        tasks.servers,
-        "a daily full backup needs "
-            + Quantity.count(Maintenance.serversForDailyBackup(demand))
-            + " servers; add servers, or increase backup.base-every");
+        Double.MAX_VALUE,
+        "increase backup.base-every");
     tasks.add(
         "backup-changes",
         TaskLoad.Scope.EVERY_SERVER,
@@ -91,12 +90,12 @@ final class Tasks {
         "changes",
         changes,
         5_000,
-        Math.min(tasks.servers, FEED_PARTS),
-        "one server delivers each of up to 64 parts of a feed; add servers, and raise feeds.NAME.parts");
+        FEED_PARTS,
+        "a feed has up to 64 parts (feeds.NAME.parts), so use faster servers");
     tasks.add(
         "tracked-names jobs audit-retention audit-index session-expiry token-index",
         TaskLoad.Scope.ONE_SERVER,
-        "owners, in an hour",
+        "owners",
         demand.owners() / 3_600,
         5_000,
         1,
@@ -129,18 +128,21 @@ final class Tasks {
   }
 
   private void divided(String names, String unit, double perSecond, double capacity) {
-    add(names, TaskLoad.Scope.DIVIDED, unit, perSecond, capacity, servers, ADD_SERVERS);
+    add(names, TaskLoad.Scope.DIVIDED, unit, perSecond, capacity, Double.MAX_VALUE, FASTER_SERVERS);
   }
 
-  /// @param sharing the number of servers that share the items
+  /// @param sharingMax the most servers that can share the items
+  /// @param remedy the advice if more servers do not help
   private void add(
       String names,
       TaskLoad.Scope scope,
       String unit,
       double perSecond,
       double capacity,
-      double sharing,
+      double sharingMax,
       String remedy) {
+    double needed = Math.ceil(perSecond / capacity);
+    boolean moreHelp = needed <= Math.min(sharingMax, StoreBounds.WRITERS);
     loads.add(
         new TaskLoad(
             List.of(names.split(" ", -1)),
@@ -148,7 +150,7 @@ final class Tasks {
             unit,
             perSecond,
             capacity,
-            perSecond / capacity / sharing,
-            remedy));
+            perSecond / capacity / Math.min(servers, sharingMax),
+            moreHelp ? "add servers: this task needs " + (long) needed : remedy));
   }
 }
