@@ -44,7 +44,9 @@ final class ExportDispatcher {
   private static final Duration REJECTED_RETRY_MAX = Duration.ofMinutes(10);
   private static final long LARGE_MILLIS = Duration.ofMinutes(6).toMillis();
   private static final long LIST_MILLIS_PER_SERVER = 400;
-  private static final Result TIMED_OUT = Result.failure("the export timed out");
+  private static final Result TIMED_OUT =
+      Result.failure(
+          "the export timed out; check that the server of the peer's agent has backup.content.to");
 
   private record Started(String id, long at) {}
 

@@ -355,8 +355,10 @@ public final class KeyspaceBackup implements RunningBackup {
     if (last == null && looked) {
       alerts.put("gap", "nothing can be restored until the first backup completes");
     }
-    if (isOver(
-        covered, (last == null ? config.baseEvery() : interval).multipliedBy(2).plus(LOOK_MAX))) {
+    Duration allowed =
+        (last == null ? config.baseEvery() : interval).multipliedBy(2).plus(LOOK_MAX);
+    // A server that has just started may not have read the extent of the archived changes yet.
+    if (isOver(covered, allowed) && (head != null || isOver(started, interval))) {
       alerts.put("behind", "changes since " + covered + " may not be in any backup");
     }
     if (last != null && isOver(based, config.baseEvery().multipliedBy(2).plus(LOOK_MAX))) {

@@ -197,6 +197,8 @@ final class CqlCheckCommand implements Callable<Integer> {
           share.isWhole()
               ? "counts were not compared because the data changed during the check"
               : "counts were not compared: the last share to finish does that, unless the data has changed");
+    } else if (!share.isWhole()) {
+      output.note("all shares have finished, and the counts were compared");
     }
   }
 }

@@ -26,6 +26,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.time.Clock;
+import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -99,6 +100,7 @@ public record ExportRestore(
     try (Archive archive = Archives.open(Objects.requireNonNull(config.backup()))) {
       KeyspacePoint point = choose(archive, moment, warnings, each -> each.open(archive, share));
       requireNewest(point, archive, moment);
+      requireReached(point, moment);
       Revocations revocations =
           share.index() == 0 ? revocationsAfter(point, archive, moment) : new Revocations();
       try (Backends backends = backends();
@@ -136,6 +138,20 @@ public record ExportRestore(
               "the backup of "
                   + newest.ended()
                   + " is damaged: stop all shares, create the keyspace again, and restore an earlier time with --to"));
+    }
+  }
+
+  /// The archive may grow between the starts of two shares, which would then restore different
+  /// times.
+  private void requireReached(KeyspacePoint point, Moment moment) {
+    Instant next = point.time().plusMillis(1);
+    if (!share.isWhole() && moment.atMost(next).equals(next)) {
+      throw new ProblemException(
+          Problem.of(
+                  Problem.Kind.INVALID,
+                  ErrorCodes.USAGE,
+                  "the backup ends before that time: give all shares its end with --to")
+              .with("end", point.time()));
     }
   }
 

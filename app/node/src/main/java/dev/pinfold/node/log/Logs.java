@@ -47,7 +47,6 @@ public final class Logs {
       for (String name : DRIVER) {
         context.getLogger(name).setLevel(level.isGreaterOrEqual(root) ? level : root);
       }
-      context.getLogger(CLOSING).setLevel(Level.OFF);
     }
   }
 
@@ -63,6 +62,7 @@ public final class Logs {
     Logger root = context.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME);
     root.setLevel(level);
     root.addAppender(appender);
+    context.getLogger(CLOSING).setLevel(Level.OFF);
     // These libraries log every failed call. Their callers log one summary instead.
     for (String library : List.of("org.apache.ratis", "io.lettuce.core.cluster")) {
       context

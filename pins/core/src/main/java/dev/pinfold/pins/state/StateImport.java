@@ -58,7 +58,7 @@ public final class StateImport {
   private static final RecordTable<Importing> MARKS =
       RecordTable.of(RecordKind.SERVER, Importing.class);
 
-  private static final String SHARES = " in shares of ";
+  private static final String SHARES = " with shares: ";
 
   private final Backend into;
   private final Share share;
@@ -186,7 +186,7 @@ public final class StateImport {
                 .with("format", begin.format()));
       }
       lines = 1;
-      String state = begin.at() + (share.isWhole() ? "" : SHARES + "1/" + share.count());
+      String state = begin.at() + (share.isWhole() ? "" : SHARES + share.count());
       mark(state);
       ImportStages stages =
           new ImportStages(
@@ -311,7 +311,7 @@ public final class StateImport {
                 Problem.of(
                         Problem.Kind.CONFLICT,
                         ErrorCodes.TARGET_NOT_EMPTY,
-                        "another restore into this keyspace has not finished: give each machine its time with --at and its number of shares, or drop the keyspace and create it again")
+                        "another restore into this keyspace has not finished: give all machines the same --to and the same number of shares, or drop the keyspace and create it again")
                     .with("unfinished", stored.state())
                     .with("requested", state));
           }

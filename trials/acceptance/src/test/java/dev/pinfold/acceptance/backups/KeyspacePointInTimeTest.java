@@ -285,6 +285,12 @@ class KeyspacePointInTimeTest {
         Stream.of("1/3", "2/3", "3/3")
             .map(share -> Stream.concat(command.stream(), Stream.of("--share=" + share)).toList())
             .toList();
+    String[] beyondTheEnd =
+        shares.getFirst().stream()
+            .map(word -> word.startsWith("--to=") ? "--to=2100-01-01T00:00:00Z" : word)
+            .toArray(String[]::new);
+    Programs.Ended refused = PinfoldCommand.run(beyondTheEnd);
+    assertTrue(refused.toString().contains("the backup ends before that time"), refused::toString);
     Path log = directory.resolve("killed.log");
     Process killed =
         PinfoldCommand.of(shares.get(1))

@@ -90,7 +90,7 @@ final class RangesPart {
         }
       }
     }
-    for (int count = 2; count <= plan.servers(); count *= 2) {
+    for (int count = Integer.highestOneBit(plan.servers()); count > 1; count /= 2) {
       restore(count);
     }
   }

@@ -172,6 +172,16 @@ public final class CqlLoad implements BulkLoad {
       throws IOException {
     int share = options.share().index();
     boolean done = mark.done().testBit(share);
+    if (mark.shares() > 1 && !mark.matches(options)) {
+      throw new ProblemException(
+          Problem.of(
+                  Problem.Kind.CONFLICT,
+                  ErrorCodes.LOAD_UNFINISHED,
+                  mark.shares() == options.share().count()
+                      ? "the other shares of this bulk load have other input files or options"
+                      : "the unfinished bulk load into this keyspace has another number of shares")
+              .with("shares", mark.shares()));
+    }
     if (options.share().isWhole()
         || !mark.matches(options)
         || (mark.writing().testBit(share) && !done && !options.repeatable())) {
