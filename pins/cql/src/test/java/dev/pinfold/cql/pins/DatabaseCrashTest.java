@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.pinfold.base.ErrorCodes;
+import dev.pinfold.base.Problem;
 import dev.pinfold.cassandra.CommitLogSync;
 import dev.pinfold.cassandra.Ring;
 import dev.pinfold.cassandra.RingNode;
@@ -73,6 +75,15 @@ class DatabaseCrashTest {
   private void settle() throws Exception {
     load.awaitChanges(20);
     load.awaitChangeOfEach(stores);
+    List<Problem> failures =
+        stores.stream().map(CqlPinStore::failure).filter(Objects::nonNull).toList();
+    if (!failures.isEmpty()) {
+      // The outages have outlasted a writer's lease, after which a server reopens its store.
+      failures.forEach(failure -> assertEquals(ErrorCodes.STORE_WRITER_LOST, failure.code()));
+      closeStores();
+      openStores();
+      load.awaitChangeOfEach(stores);
+    }
     load.stop();
     long now = System.currentTimeMillis() * 1_000;
     load.await("the recovery", () -> stores.getFirst().changeHistory().settled() > now);

@@ -123,10 +123,14 @@ final class LedgerLoad {
     await(count + " changes", () -> ledger.size() >= wanted);
   }
 
-  /// Waits until each store has acknowledged another change.
+  /// Waits until each store has acknowledged another change, or has failed.
   void awaitChangeOfEach(List<CqlPinStore> stores) throws Exception {
     acknowledging.clear();
-    await("a change of each store", () -> acknowledging.containsAll(stores));
+    await(
+        "a change of each store",
+        () ->
+            stores.stream()
+                .allMatch(store -> acknowledging.contains(store) || store.failure() != null));
   }
 
   /// Waits for a condition, and fails if a client has failed.
