@@ -158,7 +158,9 @@ final class Scans {
   List<Pin> page(KeyRange range, @Nullable Cid after, int max) {
     List<Pin> pins = new ArrayList<>();
     RangeReader.Cursor<List<Row>> cursor =
-        after == null ? scanner.range(range) : scanner.after(range, slots.of(after), after);
+        after == null
+            ? scanner.range(range, max)
+            : scanner.after(range, slots.of(after), after, max);
     Scan latest = new Scan(cursor, Long.MAX_VALUE);
     while (pins.size() < max) {
       Pin pin = latest.next();

@@ -53,21 +53,28 @@ public final class PinScanner {
 
   /// Scans the tokens after `start`, up to and including `end`.
   public RangeReader.Cursor<List<Row>> tokens(long start, long end) {
-    return reader.open(new Table(), keyOf(start, LAST), keyOf(end, LAST));
+    return reader.open(new Table(PAGE), keyOf(start, LAST), keyOf(end, LAST));
   }
 
   /// Scans the pins of a range.
-  public RangeReader.Cursor<List<Row>> range(KeyRange range) {
-    return reader.open(new Table(), keyOf(range.first(), FIRST), keyOf(range.last(), LAST));
+  ///
+  /// @param wanted the number of pins that the caller expects to take
+  public RangeReader.Cursor<List<Row>> range(KeyRange range, int wanted) {
+    return reader.open(tableFor(wanted), keyOf(range.first(), FIRST), keyOf(range.last(), LAST));
   }
 
   /// Scans the pins of a range after a CID, which need not be in it.
-  public RangeReader.Cursor<List<Row>> after(KeyRange range, int slot, Cid cid) {
+  public RangeReader.Cursor<List<Row>> after(KeyRange range, int slot, Cid cid, int wanted) {
     if (Tokens.ofSlot(slot) < range.first()) {
-      return range(range);
+      return range(range, wanted);
     }
     byte[] from = RangeReader.after(keyOf(Tokens.ofSlot(slot), cid.bytes()));
-    return reader.open(new Table(), from, keyOf(range.last(), LAST));
+    return reader.open(tableFor(wanted), from, keyOf(range.last(), LAST));
+  }
+
+  /// Only the row after a pin shows that the pin is complete.
+  private Table tableFor(int wanted) {
+    return new Table(Math.min(wanted, PAGE) + 1);
   }
 
   private static byte[] keyOf(long token, byte[] cid) {
@@ -125,6 +132,12 @@ public final class PinScanner {
   }
 
   private final class Table implements RangeReader.Source<List<Row>> {
+    private final int pageSize;
+
+    Table(int pageSize) {
+      this.pageSize = pageSize;
+    }
+
     @Override
     public Object name() {
       return "pins";
@@ -133,7 +146,8 @@ public final class PinScanner {
     @Override
     public Iterator<List<Row>> read(byte[] from, byte[] to) {
       if (!Arrays.equals(RangeReader.after(from), to)) {
-        return new Groups(statements(from, to).iterator());
+        return new Groups(
+            statements(from, to).stream().map(each -> each.setPageSize(pageSize)).iterator());
       }
       // A read of one CID can skip the other parts instead of filtering them.
       List<Row> rows = new ArrayList<>();
@@ -209,7 +223,7 @@ public final class PinScanner {
         if (rows.hasNext()) {
           ahead = rows.next();
         } else {
-          rows = cql.rows(statements.next().setPageSize(PAGE)).iterator();
+          rows = cql.rows(statements.next()).iterator();
         }
       }
       return ahead;
