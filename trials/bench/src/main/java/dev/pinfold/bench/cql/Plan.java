@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// @param nodes the size of the ring; each row has at most three replicas
 /// @param rounds the number of rounds per variant
 /// @param pins the number of pins in a round of the parts `cost` and `batch-cost`
+/// @param firstServers the number of servers with which the part `ranges` starts
 /// @param servers the most servers of the part `ranges`
 /// @param optimized whether the nodes use the optimizing compiler
 /// @param heapMegabytes the heap of each node
@@ -26,6 +27,7 @@ record Plan(
     int nodes,
     int rounds,
     int pins,
+    int firstServers,
     int servers,
     boolean quick,
     boolean json,
@@ -43,6 +45,7 @@ record Plan(
         --quick        a short smoke test with small data sets
         --pins N       pins in a round of cost or batch-cost (4,000; with --quick 400)
         --servers N    the most servers in the part ranges (4), whose keyspace has --pins pins
+        --first N      the servers with which it starts (1); they double up to --servers
         --baseline JAR pinfold.jar of another checkout or package, which the part cost also measures
         --c1           run the nodes without the optimizing compiler, whose warm-up distorts short runs
         --heap MB      heap of each node; with a small one, flushes and compactions distort short runs
@@ -79,6 +82,7 @@ record Plan(
     boolean json = false;
     String baseline = null;
     int nodes = 3;
+    int firstServers = 1;
     int servers = 4;
     int heap = RingOptions.defaults().heapMegabytes();
     int rounds = quick ? 3 : 5;
@@ -89,6 +93,7 @@ record Plan(
         case "--json" -> json = true;
         case "--baseline" -> baseline = file(word, words);
         case "--pins" -> pins = number(word, words, PINS_MAX);
+        case "--first" -> firstServers = number(word, words, NODES_MAX);
         case "--servers" -> servers = number(word, words, NODES_MAX);
         case "--heap" -> heap = number(word, words, HEAP_MEGABYTES_MAX);
         case "--nodes" -> nodes = number(word, words, NODES_MAX);
@@ -101,6 +106,7 @@ record Plan(
         nodes,
         rounds,
         pins,
+        firstServers,
         servers,
         quick,
         json,

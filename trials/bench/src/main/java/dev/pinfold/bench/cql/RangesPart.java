@@ -12,9 +12,11 @@ import dev.pinfold.bench.served.harness.ServerProcess;
 import dev.pinfold.bench.served.harness.SimulatedPeers;
 import dev.pinfold.cql.pins.CqlPinStore;
 import dev.pinfold.cql.session.Cql;
+import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
 import dev.pinfold.pins.Command;
 import dev.pinfold.pins.Outcome;
+import dev.pinfold.pins.PinBatches;
 import dev.pinfold.pins.Submission;
 import dev.pinfold.pins.service.Owners;
 import dev.pinfold.systems.Poll;
@@ -30,9 +32,11 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.DoubleSummaryStatistics;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /// Counts the background work of a keyspace that grows from one server to 2, 4 and more. The
@@ -64,9 +68,6 @@ final class RangesPart {
   /// The statements per change of a single server.
   private double singlePerChange;
 
-  /// The pages of pins that both of two servers read when they start.
-  private double scanPages;
-
   RangesPart(Plan plan, BenchRing ring, Report report) throws IOException {
     this.plan = plan;
     this.ring = ring;
@@ -80,17 +81,19 @@ final class RangesPart {
         servers) {
       load();
       long start = System.nanoTime();
-      servers.add();
+      while (servers.count() < plan.firstServers()) {
+        servers.add();
+      }
       try (SimulatedPeers _ = SimulatedPeers.idle(servers.first());
           CqlPinStore store = BenchRing.store(ring.open(KEYSPACE, 1), Clock.systemUTC(), "bench")) {
         subscribe(store);
         awaitBackup(start);
-        for (int count = 1; count <= plan.servers(); count *= 2) {
+        for (int count = plan.firstServers(); count <= plan.servers(); count *= 2) {
           measure(store, count);
         }
       }
     }
-    for (int count = Integer.highestOneBit(plan.servers()); count > 1; count /= 2) {
+    for (int count = Math.max(2, plan.firstServers()); count <= plan.servers(); count *= 2) {
       restore(count);
     }
   }
@@ -112,19 +115,30 @@ final class RangesPart {
     repairs(store);
     if (count > 1) {
       takeover(store);
-      start();
+      start(store);
     }
   }
 
-  /// Adds a server, and counts its reads of the table `pins`, which are pages of scans.
-  private void start() throws Exception {
+  /// Adds a server, and counts what it reads of the table `pins`.
+  private void start(CqlPinStore store) throws Exception {
     servers.add();
     awaitRest();
     int count = servers.count();
-    double pages = servers.statements(PINS)[count - 1];
-    scanPages = count == 2 ? 2 * pages : scanPages;
-    figure("pages of pins read by a server that starts", pages, "", null);
-    figure("its share of the pages, times N", count * pages / scanPages, "", Goal.atMost(1.5));
+    figure(
+        "pages of pins read by a server that starts",
+        servers.statements(PINS)[count - 1],
+        "",
+        null);
+    double scanned =
+        servers.last().scrape().samples("pinfold_task_items_total").entrySet().stream()
+            .filter(sample -> sample.getKey().contains("pin-health"))
+            .mapToDouble(Map.Entry::getValue)
+            .sum();
+    figure(
+        "share of the pins in its health scan, times N",
+        count * scanned / (double) store.pinCount(),
+        "",
+        Goal.atMost(1.5));
   }
 
   private void figure(String what, double value, String unit, @Nullable Goal goal) {
@@ -230,13 +244,19 @@ final class RangesPart {
     double perChange = Arrays.stream(sent).sum() / (3 * pins);
     singlePerChange = servers.count() == 1 ? perChange : singlePerChange;
     figure("statements per change, above those without changes", perChange, "", null);
-    figure(
-        "the same, relative to one server", perChange / singlePerChange, "times", Goal.atMost(1.3));
+    if (plan.firstServers() == 1) {
+      figure(
+          "the same, relative to one server",
+          perChange / singlePerChange,
+          "times",
+          Goal.atMost(1.3));
+    }
     share("these statements", sent);
   }
 
   private void repairs(CqlPinStore store) throws Exception {
     String lost = "lost" + servers.count();
+    long first = (long) plan.pins() + written;
     try (SimulatedPeers _ = SimulatedPeers.idle(servers.first(), List.of(lost))) {
       write(store, LOST_PINS, List.of(HOLDERS.getFirst(), lost));
     }
@@ -245,10 +265,16 @@ final class RangesPart {
             PINS.and(labels -> labels.contains("decide")),
             () -> POLL.until("all repairs are queued", () -> transfers() >= LOST_PINS));
     share("a lost peer's repairs", assigned);
-    try (SimulatedPeers _ =
-        SimulatedPeers.working(List.of(servers.first()), PinLines.PEERS, Duration.ZERO)) {
-      POLL.until("all repairs are complete", () -> transfers() == 0);
+    List<Cid> cids =
+        LongStream.range(first, first + LOST_PINS).mapToObj(PinLines::cid).map(Cid::parse).toList();
+    for (Pin pin : PinBatches.existing(store, cids)) {
+      for (String peer : PinLines.PEERS.subList(1, PinLines.PEERS.size())) {
+        if (pin.allocations().contains(peer)) {
+          store.apply(new Command.Verify(pin.cid(), peer, true)).orThrow();
+        }
+      }
     }
+    POLL.until("all repairs are complete", () -> transfers() == 0);
   }
 
   private double transfers() throws IOException {
