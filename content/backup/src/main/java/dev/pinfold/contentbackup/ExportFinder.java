@@ -25,7 +25,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Fills the [ExportQueue] with the pins of one range, from the change feed, and passes over all
+/// Fills the [ExportQueue] with the pins of one range, from the change feed, and from scans of its
 /// pins. It compares each pin with the archive, so nothing else records what is backed up. It also
 /// adds new owners to the archive's index.
 ///

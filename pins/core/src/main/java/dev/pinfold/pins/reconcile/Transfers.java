@@ -254,7 +254,7 @@ final class Transfers {
         : List.of(source, incoming.computeIfAbsent(target, _ -> new Window("to " + target, 1)));
   }
 
-  /// Counts the copies of a pin, unless the other servers have left no room for one of them.
+  /// Counts the copies of a pin, unless this server's share of a window is too small for one.
   boolean tryStart(Pin pin, List<String> targets, FleetState state) {
     if (shares.areNeeded()
         && !targets.stream()

@@ -121,7 +121,7 @@ record DueIndex(Registry registry, KeyRange range) {
     return new Slot(start, first, end, 0);
   }
 
-  /// Returns a time before which no reminder is due, or null if there is none.
+  /// Returns a time before which no reminder is due, or null if the index is empty.
   @Nullable Instant earliest() {
     return slots().stream()
         .findFirst()

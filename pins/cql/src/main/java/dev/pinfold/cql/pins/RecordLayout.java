@@ -109,7 +109,7 @@ public record RecordLayout(String kind, int buckets, int formerBuckets) {
 
   /// The partitions that have all records from some id on.
   ///
-  /// @param end the first id that they may lack, or null if there is none
+  /// @param end the first id that they may lack, or null if they have all remaining ids
   record Window(List<Short> buckets, @Nullable String end) {}
 
   /// Returns the partitions in which a list continues at an id.
