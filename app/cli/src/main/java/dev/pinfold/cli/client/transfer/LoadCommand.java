@@ -25,6 +25,7 @@ import dev.pinfold.pins.BulkLoad;
 import dev.pinfold.pins.Share;
 import dev.pinfold.pins.service.Owner;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -34,6 +35,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.StringJoiner;
 import java.util.concurrent.Callable;
+import java.util.zip.CRC32C;
+import java.util.zip.CheckedInputStream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -201,7 +204,7 @@ public final class LoadCommand implements Callable<Integer> {
         source.add(
             share.isWhole()
                 ? file + " of " + Files.size(file) + " bytes and " + Files.getLastModifiedTime(file)
-                : Files.size(file) + " bytes");
+                : Files.size(file) + " bytes with the checksum " + checksum(file));
       }
     }
     return source + " with " + PinPaths.query(lines.parameters()) + (pinned ? " pinned" : "");
@@ -278,6 +281,13 @@ public final class LoadCommand implements Callable<Integer> {
   private void mark(Load.Target load, Place place) {
     if (isRepeatable()) {
       load.mark(place.text());
+    }
+  }
+
+  private static long checksum(Path file) throws IOException {
+    try (CheckedInputStream in = new CheckedInputStream(Files.newInputStream(file), new CRC32C())) {
+      in.transferTo(OutputStream.nullOutputStream());
+      return in.getChecksum().getValue();
     }
   }
 
