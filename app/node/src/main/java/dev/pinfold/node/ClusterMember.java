@@ -18,6 +18,7 @@ import dev.pinfold.http.admin.parts.ClusterResource;
 import dev.pinfold.http.admin.parts.NetworkResource;
 import dev.pinfold.http.transport.Transport;
 import dev.pinfold.http.uploads.PartDirectory;
+import dev.pinfold.node.backup.MembershipBackup;
 import dev.pinfold.node.config.Endpoint;
 import dev.pinfold.node.config.NodeConfig;
 import dev.pinfold.node.config.ReplicatedConfig;
@@ -58,6 +59,7 @@ import dev.pinfold.pins.state.StateImport;
 import dev.pinfold.replication.ClusterStatus;
 import dev.pinfold.replication.Leadership;
 import dev.pinfold.replication.Member;
+import dev.pinfold.replication.MemberOptions;
 import dev.pinfold.replication.Readership;
 import dev.pinfold.replication.Report;
 import dev.pinfold.replication.Tenant;
@@ -79,8 +81,7 @@ import org.jspecify.annotations.Nullable;
 
 /// A cluster member. Its listeners stay open for the life of the process and relay requests to the
 /// roles: a [Follower] while it belongs to the Raft group, and a [Leader] for each term that it
-/// leads. If it serves documents, it is also a shard node for the life of the process.
-/// Thread-safe.
+/// leads. If it serves documents, it is also a shard node for the life of the process. Thread-safe.
 final class ClusterMember implements Deployment, Tenant {
 
   private static final Routes<Handler> LIVE =
@@ -135,7 +136,9 @@ final class ClusterMember implements Deployment, Tenant {
     // The shard node stops after the roles, whose backup and feeds read the documents.
     Closing last = new Closing();
     closing.add("shard node", last::run);
-    this.member = new Member(replicated.options(config), this, LinkRouter.DEFAULT, port);
+    MemberOptions settings =
+        replicated.options(config, MembershipBackup.members(config, replicated));
+    this.member = new Member(settings, this, LinkRouter.DEFAULT, port);
     closing.add("member", member::close);
     port.nodes().add(() -> member.status().self().charter().members());
     this.alerts =
@@ -197,6 +200,8 @@ final class ClusterMember implements Deployment, Tenant {
     node.network.start();
     node.member.start();
     node.alerts.start();
+    MembershipBackup.start(
+        process.config(), node.member::status, node::isOriginal, process.clock(), closing);
     node.serveDocuments(closing);
     closing.add("part checks", node.checks::close);
     node.checks.start();
@@ -210,8 +215,8 @@ final class ClusterMember implements Deployment, Tenant {
     return node;
   }
 
-  /// Returns the addresses of the members. The list is empty until this member has
-  /// joined, so a server that the cluster has not admitted neither joins nor bootstraps shards.
+  /// Returns the addresses of the members. The list is empty until this member has joined, so a
+  /// server that the cluster has not admitted neither joins nor bootstraps shards.
   private List<String> shardSeeds() {
     ClusterStatus status = member.status();
     return status.unready() == null
@@ -228,6 +233,11 @@ final class ClusterMember implements Deployment, Tenant {
     return member.status().self().state() == Report.State.LEADER && !alerts.othersHaveShards()
         ? null
         : reason;
+  }
+
+  /// Returns whether the store is open, and no test copy.
+  private boolean isOriginal() {
+    return Boolean.FALSE.equals(replica.peek(services -> services.work().restoreMark().isCopy()));
   }
 
   private void serveDocuments(Closing closing) {

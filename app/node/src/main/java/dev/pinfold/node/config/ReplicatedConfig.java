@@ -11,6 +11,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// The configuration of one member of a replicated store.
+///
 /// @param tls null disables TLS
 /// @param plaintext whether unencrypted connections between machines are allowed
 public record ReplicatedConfig(
@@ -102,14 +103,21 @@ public record ReplicatedConfig(
     return tls != null || plaintext || address.isLoopback();
   }
 
-  /// Returns the options for starting the member.
-  public MemberOptions options(NodeConfig node) {
+  /// Returns the addresses of the configured members, by name.
+  public SortedMap<String, String> addresses() {
     SortedMap<String, String> addresses = new TreeMap<>();
     members.forEach(member -> addresses.put(member.name(), member.address().toString()));
+    return addresses;
+  }
+
+  /// Returns the options for starting the member.
+  ///
+  /// @param addresses the members with which it bootstraps or joins a cluster
+  public MemberOptions options(NodeConfig node, SortedMap<String, String> addresses) {
     return new MemberOptions(
         name(),
         addresses,
-        listen.socketAddress(),
+        listen.bound().socketAddress(),
         tls,
         node.databaseDirectory(),
         node.memberDirectory(),

@@ -7,12 +7,15 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// A host and port to listen on.
+///
 /// @param host a host name or an IP address, without brackets
 /// @param port the port; 0 selects any free port
 public record ListenAddress(String host, int port) {
 
   private static final int PORT_MAX = 65_535;
+  private static final String DEBIAN_OWN_ADDRESS = "127.0.1.1";
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9]([A-Za-z0-9._-]{0,252})");
+
   /// Excludes short forms such as `10.1`, which other parsers accept.
   private static final Pattern QUAD_OR_SIX = Pattern.compile("\\d+(\\.\\d+){3}|.*:.*");
 
@@ -82,9 +85,23 @@ public record ListenAddress(String host, int port) {
     return address != null && address.isAnyLocalAddress();
   }
 
-  /// The address to bind to; a name is resolved now.
+  /// Resolves the address.
   public InetSocketAddress socketAddress() {
     return new InetSocketAddress(host, port);
+  }
+
+  /// Returns the loopback address to which a name for other machines resolves, or null.
+  public @Nullable String unexpectedLoopback() {
+    InetAddress address = isLoopback() ? null : socketAddress().getAddress();
+    return address != null && address.isLoopbackAddress() ? address.getHostAddress() : null;
+  }
+
+  /// Returns the address to bind. Debian maps a machine's own name to a loopback address, which
+  /// stands for all of its interfaces.
+  public ListenAddress bound() {
+    return DEBIAN_OWN_ADDRESS.equals(unexpectedLoopback())
+        ? new ListenAddress("0.0.0.0", port)
+        : this;
   }
 
   @Override
