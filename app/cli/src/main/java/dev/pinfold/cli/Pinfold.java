@@ -37,6 +37,7 @@ import dev.pinfold.cli.command.Json;
 import dev.pinfold.cli.command.LiteralValues;
 import dev.pinfold.cli.command.NextStep;
 import dev.pinfold.cli.command.RootCommand;
+import dev.pinfold.cli.command.ServiceFiles;
 import dev.pinfold.cli.command.StandardOutput;
 import dev.pinfold.cli.command.Subcommands;
 import dev.pinfold.cli.command.TerminalStream;
@@ -151,7 +152,12 @@ public final class Pinfold implements RootCommand, Runnable {
     StandardOutput out = new StandardOutput(stream);
     try {
       requireReadable(arguments);
-      int code = new Pinfold(in, environment, interruption).execute(arguments, out, err, failures);
+      int code;
+      try {
+        code = new Pinfold(in, environment, interruption).execute(arguments, out, err, failures);
+      } finally {
+        ServiceFiles.handOver();
+      }
       out.flush();
       if (code == ExitCode.DONE.number()) {
         out.check();

@@ -9,6 +9,7 @@ import dev.pinfold.base.TaskBoard;
 import dev.pinfold.model.Pin;
 import dev.pinfold.node.config.CertificateFiles;
 import dev.pinfold.node.config.Endpoint;
+import dev.pinfold.node.config.LoopbackNames;
 import dev.pinfold.node.config.NodeConfig;
 import dev.pinfold.node.config.PrivateFiles;
 import dev.pinfold.node.config.TlsConfig;
@@ -47,8 +48,7 @@ import org.slf4j.LoggerFactory;
 
 /// A running Pinfold server. Its components have three lifetimes: the process, a follower and a
 /// leader. Each start method lists its components in start order and registers them with a
-/// [Closing], which stops them in reverse order, also after a failed start.
-/// Thread-safe.
+/// [Closing], which stops them in reverse order, also after a failed start. Thread-safe.
 public final class Server implements AutoCloseable {
 
   private static final Duration COORDINATOR_CALL = Duration.ofSeconds(90);
@@ -99,10 +99,11 @@ public final class Server implements AutoCloseable {
   }
 
   /// Starts a server.
+  ///
   /// @param instantPeers the number of in-process simulated peers, which acknowledge pins
-  ///     immediately and store no content
+  ///   immediately and store no content
   /// @throws dev.pinfold.base.ProblemException if the data directory, an address or a certificate
-  ///     is unusable
+  ///   is unusable
   public static Server start(NodeConfig config, int instantPeers) {
     return start(config, instantPeers, new TaskBoard(Clock.systemUTC()));
   }
@@ -115,8 +116,9 @@ public final class Server implements AutoCloseable {
 
   private static Server start(NodeConfig config, int instantPeers, Closing closing) {
     for (PrivateFiles.Open open : PrivateFiles.openToAll(config)) {
-      LOG.warn("{} is world-readable: {}", open.file(), open.advice());
+      LOG.warn("{} is accessible to other users: {}", open.file(), open.advice());
     }
+    LoopbackNames.of(config).forEach(message -> LOG.warn("{}: {}", message, LoopbackNames.ADVICE));
     TemporaryDirectory.use(config.data(), closing);
     LostThreads threads = LostThreads.watch();
     closing.add("thread watcher", threads::close);

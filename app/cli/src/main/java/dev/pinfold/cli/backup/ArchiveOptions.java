@@ -4,6 +4,7 @@ import dev.pinfold.backup.Archive;
 import dev.pinfold.backup.Restoration;
 import dev.pinfold.cli.command.CommonOptions;
 import dev.pinfold.cli.command.Progress;
+import dev.pinfold.cli.command.ServiceFiles;
 import dev.pinfold.cli.server.NodeOptions;
 import dev.pinfold.node.config.BackupConfig;
 import dev.pinfold.node.config.NodeConfig;
@@ -36,7 +37,9 @@ final class ArchiveOptions {
   ///
   /// @param data overrides the configured data directory, unless it is null
   NodeConfig read(CommonOptions common, @Nullable String data) {
-    return require(common, NodeConfig.read(node.file(), overrides(data)));
+    NodeConfig config = require(common, NodeOptions.read(node.file(), overrides(data)));
+    config.backupDirectories().forEach(ServiceFiles::in);
+    return config;
   }
 
   /// Returns whether the user named a server's configuration or admin address.

@@ -12,6 +12,7 @@ import dev.pinfold.cli.command.ExitCode;
 import dev.pinfold.cli.command.Json;
 import dev.pinfold.cli.command.NextStep;
 import dev.pinfold.cli.command.Progress;
+import dev.pinfold.cli.command.ServiceFiles;
 import dev.pinfold.cli.server.NodeOptions;
 import dev.pinfold.documents.Database;
 import dev.pinfold.documents.DatabaseOptions;
@@ -54,7 +55,8 @@ final class ContentCommands {
 
     @Override
     public Integer call() {
-      NodeConfig config = NodeConfig.read(node.file(), overrides());
+      NodeConfig config = NodeOptions.read(node.file(), overrides());
+      config.backupDirectories().forEach(ServiceFiles::in);
       ShardsConfig shards = config.shards();
       if (shards == null) {
         throw common.usage(
@@ -68,11 +70,10 @@ final class ContentCommands {
             run(
                 config,
                 cluster,
-                new DocumentBackup(
-                    done -> {
-                      common.interruption().check();
-                      progress.at(done, 0, 0);
-                    }));
+                new DocumentBackup(done -> {
+                  common.interruption().check();
+                  progress.at(done, 0, 0);
+                }));
       }
       common.output().thing(Json.object("done", result), result, result);
       return ExitCode.DONE.number();

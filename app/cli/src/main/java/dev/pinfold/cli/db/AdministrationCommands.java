@@ -4,6 +4,7 @@ import dev.pinfold.cli.command.ExitCode;
 import dev.pinfold.cli.command.Json;
 import dev.pinfold.cli.command.Output;
 import dev.pinfold.cli.command.Progress;
+import dev.pinfold.cli.command.ServiceFiles;
 import dev.pinfold.documents.Database;
 import dev.pinfold.documents.lock.LockView;
 import dev.pinfold.documents.transaction.Check;
@@ -131,6 +132,7 @@ final class AdministrationCommands {
 
     @Override
     ExitCode run(Database database) {
+      ServiceFiles.in(target, directory());
       database.checkpoint(target);
       Output output = output();
       if (output.isJson()) {
@@ -170,12 +172,10 @@ final class AdministrationCommands {
         output.json(all);
         return ExitCode.DONE;
       }
-      all.forEach(
-          (group, figures) -> {
-            output.line(group);
-            figures.forEach(
-                (name, value) -> output.line(String.format("  %-20s %,d", name, value)));
-          });
+      all.forEach((group, figures) -> {
+        output.line(group);
+        figures.forEach((name, value) -> output.line(String.format("  %-20s %,d", name, value)));
+      });
       return ExitCode.DONE;
     }
   }

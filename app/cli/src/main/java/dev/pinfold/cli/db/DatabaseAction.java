@@ -8,6 +8,7 @@ import dev.pinfold.cli.command.CommonOptions;
 import dev.pinfold.cli.command.ExitCode;
 import dev.pinfold.cli.command.NextStep;
 import dev.pinfold.cli.command.Output;
+import dev.pinfold.cli.command.ServiceFiles;
 import dev.pinfold.documents.Collection;
 import dev.pinfold.documents.Database;
 import dev.pinfold.documents.DatabaseOptions;
@@ -86,6 +87,7 @@ abstract class DatabaseAction implements Callable<Integer> {
 
   /// Opens the database, waiting briefly if another process has it open.
   final Database open() throws InterruptedException {
+    ServiceFiles.in(directory());
     DatabaseOptions options =
         creates() ? DatabaseOptions.DEFAULT : DatabaseOptions.DEFAULT.existingOnly();
     long deadline = System.nanoTime() + Duration.ofSeconds(Math.max(0, waitSeconds)).toNanos();

@@ -1,5 +1,6 @@
 package dev.pinfold.cli.server;
 
+import dev.pinfold.cli.command.ServiceFiles;
 import dev.pinfold.node.config.NodeConfig;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -81,7 +82,14 @@ public final class NodeOptions {
 
   /// Reads the configuration.
   public NodeConfig read() {
-    return NodeConfig.read(file(), overrides());
+    return read(file(), overrides());
+  }
+
+  /// Reads a configuration for a command that may write to its data directory.
+  public static NodeConfig read(@Nullable Path file, Map<String, String> overrides) {
+    NodeConfig read = NodeConfig.read(file, overrides);
+    ServiceFiles.in(read.data());
+    return read;
   }
 
   /// Returns the configuration file, or null if none was given.

@@ -8,6 +8,7 @@ import dev.pinfold.cli.command.CommonOptions;
 import dev.pinfold.cli.command.ExitCode;
 import dev.pinfold.cli.command.Json;
 import dev.pinfold.cli.command.Output;
+import dev.pinfold.cli.command.ServiceFiles;
 import dev.pinfold.node.Server;
 import dev.pinfold.node.config.NodeConfig;
 import java.net.URI;
@@ -130,7 +131,10 @@ public final class ServeCommand implements Callable<Integer> {
     if (ipfs != null) {
       settings.put("ipfs.add-api", ipfs.startsWith("/unix/") ? ipfs : daemonUrl(ipfs));
     }
-    return NodeConfig.read(node.file(), settings);
+    NodeConfig config = NodeOptions.read(node.file(), settings);
+    config.backupDirectories().forEach(ServiceFiles::in);
+    config.contentAndFeedDirectories().forEach(ServiceFiles::in);
+    return config;
   }
 
   private static String daemonUrl(String text) {

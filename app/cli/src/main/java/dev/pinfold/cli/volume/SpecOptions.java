@@ -4,6 +4,7 @@ import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.cli.command.NextStep;
+import dev.pinfold.cli.server.NodeOptions;
 import dev.pinfold.node.config.NodeConfig;
 import dev.pinfold.volumes.spec.SpecFile;
 import dev.pinfold.volumes.spec.VolumesSpec;
@@ -38,7 +39,7 @@ final class SpecOptions {
     put("volumes.file", volumes, overrides);
     others.forEach((path, value) -> put(path, value, overrides));
     Path file = config;
-    return NodeConfig.read(file == null || file.toString().isEmpty() ? null : file, overrides);
+    return NodeOptions.read(file == null || file.toString().isEmpty() ? null : file, overrides);
   }
 
   private static void put(String key, @Nullable Object value, Map<String, String> overrides) {

@@ -93,6 +93,7 @@ public record NodeConfig(
     Map<String, Object> values) {
 
   /// The storage engine's memory, which is in addition to the Java heap.
+  ///
   /// @param writeBufferBytes the size of one write buffer; a large table has up to four
   public record MemoryConfig(long blockCacheBytes, long writeBufferBytes) {
 
@@ -109,15 +110,17 @@ public record NodeConfig(
   public static final String DATABASE = "pins";
 
   /// Reads the configuration, using the environment of this process.
+  ///
   /// @param file the configuration file; null to use the defaults
   /// @param overrides values by key, in the same syntax as environment variables
   /// @throws ProblemException `invalid_configuration` with all [#mistakes], or
-  ///     `configuration_unreadable`
+  ///   `configuration_unreadable`
   public static NodeConfig read(@Nullable Path file, Map<String, String> overrides) {
     return read(file, System.getenv(), overrides);
   }
 
   /// Reads the configuration.
+  ///
   /// @param environment environment variables by name; unrelated ones are ignored
   public static NodeConfig read(
       @Nullable Path file, Map<String, String> environment, Map<String, String> overrides) {
@@ -125,6 +128,7 @@ public record NodeConfig(
   }
 
   /// Returns the effective value and source of every key, without secrets.
+  ///
   /// @throws ProblemException as [#read(Path, Map)] does
   public static String effective(@Nullable Path file, Map<String, String> overrides) {
     return effective(file, System.getenv(), overrides);
@@ -180,6 +184,7 @@ public record NodeConfig(
   }
 
   /// Parses a configuration from a YAML string.
+  ///
   /// @param name the name to use in error messages
   /// @param base the directory against which relative paths are resolved
   static NodeConfig parse(
@@ -306,12 +311,11 @@ public record NodeConfig(
   void checkClusterPort(ConfigReader reader, ListenAddress port, Setting<?> nodes, String self) {
     listeners().stream()
         .filter(endpoint -> endpoint.listen().overlaps(port))
-        .forEach(
-            endpoint ->
-                reader.wrong(
-                    nodes,
-                    endpoint.api() + ".listen uses the same port as " + self,
-                    "a different port"));
+        .forEach(endpoint ->
+            reader.wrong(
+                nodes,
+                endpoint.api() + ".listen uses the same port as " + self,
+                "a different port"));
   }
 
   private static ProblemException invalid(List<ConfigMistake> mistakes) {
@@ -346,6 +350,30 @@ public record NodeConfig(
   /// Returns this member's name, or null unless the store is replicated.
   public @Nullable String member() {
     return replicated == null ? null : replicated.name();
+  }
+
+  /// Returns the local directories of the backup and of its test restores.
+  public List<Path> backupDirectories() {
+    if (backup == null) {
+      return List.of();
+    }
+    return backup.bucket() == null
+        ? List.of(Path.of(backup.to()), backup.verifyIn())
+        : List.of(backup.verifyIn());
+  }
+
+  /// Returns the local directories of the content backup and of Parquet feeds.
+  public List<Path> contentAndFeedDirectories() {
+    return Stream.concat(
+            Stream.ofNullable(contentBackup)
+                .filter(content -> content.bucket() == null)
+                .map(ContentBackupConfig::to),
+            feeds.all().stream()
+                .filter(feed -> feed.to() == SinkKind.PARQUET && feed.bucket() == null)
+                .map(FeedConfig::url))
+        .map(Path::of)
+        .distinct()
+        .toList();
   }
 
   /// Returns the database directory, a subdirectory of the data directory.

@@ -1,5 +1,6 @@
 package dev.pinfold.node.config;
 
+import dev.pinfold.base.SecretPermissions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,7 +16,7 @@ public final class PrivateFiles {
 
   private PrivateFiles() {}
 
-  /// Returns the private files that are world-readable, each with the command that fixes this.
+  /// Returns the private files that other users can access, each with the command that fixes this.
   public static List<Open> openToAll(NodeConfig config) {
     Stream<Path> keys =
         Stream.concat(config.endpoints().stream(), Stream.of(config.gateway().endpoint()))
@@ -27,29 +28,29 @@ public final class PrivateFiles {
     List<Open> open = new ArrayList<>();
     Stream.concat(config.privateFiles().stream(), keys)
         .distinct()
-        .filter(file -> isOpen(file, PosixFilePermission.OTHERS_READ))
-        .map(file -> new Open(file, "chmod 600 " + file))
+        .filter(file -> SecretPermissions.areOpen(permissions(file)))
+        .map(file -> new Open(file, SecretPermissions.COMMAND + " " + file))
         .forEach(open::add);
     Path database = config.databaseDirectory();
     // The database is protected if others cannot traverse the data directory.
-    if (isOpen(config.data(), PosixFilePermission.OTHERS_EXECUTE)
-        && isOpen(database, PosixFilePermission.OTHERS_EXECUTE)) {
+    if (permissions(config.data()).contains(PosixFilePermission.OTHERS_EXECUTE)
+        && permissions(database).contains(PosixFilePermission.OTHERS_EXECUTE)) {
       open.add(new Open(database, "chmod 700 " + database));
     }
     return open;
   }
 
-  /// A world-readable file.
+  /// A file that other users can access.
+  ///
   /// @param advice the command that restricts its permissions
   public record Open(Path file, String advice) {}
 
-  private static boolean isOpen(Path file, PosixFilePermission right) {
+  private static Set<PosixFilePermission> permissions(Path file) {
     try {
-      Set<PosixFilePermission> rights = Files.getPosixFilePermissions(file);
-      return rights.contains(right);
+      return Files.getPosixFilePermissions(file);
     } catch (IOException | UnsupportedOperationException _) {
       // Missing files are created private, and other file systems have no POSIX permissions.
-      return false;
+      return Set.of();
     }
   }
 }

@@ -118,7 +118,8 @@ public final class Doctor {
     }
     for (PrivateFiles.Open open : PrivateFiles.openToAll(config)) {
       findings.add(
-          Finding.warning("file permissions", open.file() + " is world-readable", open.advice()));
+          Finding.warning(
+              "file permissions", open.file() + " is accessible to other users", open.advice()));
     }
     RunningServer running =
         new RunningServer(

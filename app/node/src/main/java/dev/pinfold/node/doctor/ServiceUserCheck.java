@@ -4,7 +4,9 @@ import dev.pinfold.base.Disk;
 import dev.pinfold.node.config.NodeConfig;
 import dev.pinfold.replication.link.MutualTls;
 import java.io.BufferedReader;
+import java.io.File;
 import java.io.IOException;
+import java.io.InputStream;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -12,6 +14,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -34,10 +38,10 @@ final class ServiceUserCheck {
     this.prefix = prefix;
   }
 
-  /// Returns no findings if the caller is the service's user.
+  /// Returns only failures if the caller is the service's user.
   ///
   /// @param named the service's user; if null and the caller is root, the owner of the data
-  /// directory
+  ///   directory
   /// @param files the configuration file and the files that it names
   static List<Finding> examine(@Nullable String named, NodeConfig config, List<Path> files) {
     String caller = System.getProperty("user.name");
@@ -47,7 +51,9 @@ final class ServiceUserCheck {
               ? named
               : caller.equals(ROOT) ? Files.getOwner(existing(config.data())).getName() : caller;
       if (user.equals(caller)) {
-        return List.of();
+        ServiceUserCheck own = new ServiceUserCheck(user, List.of());
+        List<String> denied = caller.equals(ROOT) ? List.of() : own.unusable(config);
+        return denied.isEmpty() ? List.of() : List.of(own.failed(denied));
       }
       ServiceUserCheck check = of(user);
       return List.of(
@@ -89,19 +95,22 @@ final class ServiceUserCheck {
         denied.add("read " + file);
       }
     }
-    for (Path directory : written(config)) {
-      if (!passes("-w", directory)) {
-        denied.add("write " + directory);
-      }
+    Path data = existing(config.data());
+    if (!passes("-w", data)) {
+      denied.add("write " + data);
+    } else {
+      denied.addAll(unusable(config));
     }
     return denied.isEmpty()
         ? Finding.ok(SUBJECT, user + " can read the configured files and write the data")
-        : Finding.failed(
-            SUBJECT,
-            user + " cannot " + String.join(", ", denied),
-            "run `chown -R "
-                + user
-                + "` on them, and let that user enter their parent directories");
+        : failed(denied);
+  }
+
+  private Finding failed(List<String> denied) {
+    return Finding.failed(
+        SUBJECT,
+        user + " cannot " + String.join(", ", denied),
+        "run `chown -R " + user + "` on them, and let that user enter their parent directories");
   }
 
   private static Stream<Path> mutualTls(NodeConfig config) {
@@ -112,18 +121,41 @@ final class ServiceUserCheck {
     return tls == null ? Stream.empty() : Stream.of(tls.authority(), tls.certificate(), tls.key());
   }
 
-  /// Includes the entries of the data directory, because a restore or load may have run as root.
-  private static List<Path> written(NodeConfig config) throws IOException {
-    List<Path> paths = new ArrayList<>(List.of(existing(config.data())));
-    if (Files.isDirectory(config.data())) {
+  /// Searches the entries of the data directory, and the backup, for files that another user has
+  /// left. The server also has to link its files, which requires the permission to write them.
+  private List<String> unusable(NodeConfig config) throws IOException {
+    SortedSet<Path> trees = new TreeSet<>();
+    if (config.backup() != null && config.backup().bucket() == null) {
+      trees.add(Path.of(config.backup().to()));
+    }
+
+    if (Files.isDirectory(config.data()) && Files.isReadable(config.data())) {
       try (Stream<Path> entries = Files.list(config.data())) {
-        entries
-            .filter(entry -> Files.isDirectory(entry) && !entry.endsWith("lost+found"))
-            .sorted()
-            .forEach(paths::add);
+        entries.filter(Files::isDirectory).forEach(trees::add);
       }
     }
-    return paths;
+    List<String> denied = new ArrayList<>();
+    for (Path tree : trees) {
+      if (Files.exists(tree) && !tree.endsWith("lost+found") && hasUnusableFile(tree)) {
+        denied.add("write everything in " + tree);
+      }
+    }
+    return denied;
+  }
+
+  private boolean hasUnusableFile(Path tree) throws IOException {
+    List<String> command = new ArrayList<>(prefix);
+    command.addAll(List.of("find", tree.toRealPath().toString(), "-name", "lost+found", "-prune"));
+    command.addAll(List.of("-o", "!", "-user", user, "!", "-type", "l", "!", "-writable"));
+    command.addAll(List.of("-print", "-quit"));
+    Process find =
+        new ProcessBuilder(command)
+            .directory(new File("/"))
+            .redirectError(Redirect.DISCARD)
+            .start();
+    try (InputStream output = find.getInputStream()) {
+      return output.readAllBytes().length > 0;
+    }
   }
 
   private static Path existing(Path path) {

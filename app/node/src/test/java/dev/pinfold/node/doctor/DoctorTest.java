@@ -85,12 +85,11 @@ class DoctorTest {
   private static void assertFound(Status status, String subject, String found, List<Finding> all) {
     assertTrue(
         all.stream()
-            .anyMatch(
-                finding ->
-                    finding.status() == status
-                        && finding.subject().equals(subject)
-                        && finding.found().contains(found)
-                        && (status == Status.OK || !finding.advice().isEmpty())),
+            .anyMatch(finding ->
+                finding.status() == status
+                    && finding.subject().equals(subject)
+                    && finding.found().contains(found)
+                    && (status == Status.OK || !finding.advice().isEmpty())),
         () -> status + " " + subject + ": " + found + " is not in\n" + all);
   }
 
@@ -226,7 +225,11 @@ class DoctorTest {
     Path token = Files.writeString(directory.resolve("token"), "secret");
     Map<String, String> named = Map.of("admin.token-file", token.toString());
     Files.setPosixFilePermissions(token, PosixFilePermissions.fromString("rw-r--r--"));
-    assertFound(Status.WARNING, "file permissions", token + " is world-readable", examine(named));
+    assertFound(
+        Status.WARNING,
+        "file permissions",
+        token + " is accessible to other users",
+        examine(named));
     Files.setPosixFilePermissions(token, PosixFilePermissions.fromString("rw-r-----"));
     assertTrue(examine(named).stream().noneMatch(f -> f.subject().equals("file permissions")));
   }

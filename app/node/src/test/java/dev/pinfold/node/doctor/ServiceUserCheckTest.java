@@ -62,12 +62,16 @@ admin: {listen: "127.0.0.1:0", token-file: token}
     Finding denied = examine(null);
     assertEquals(Finding.Status.FAILED, denied.status());
     assertEquals(
-        user + " cannot read " + token + ", read " + key + ", write " + restored, denied.found());
+        user + " cannot read " + token + ", read " + key + ", write everything in " + restored,
+        denied.found());
 
     for (Path path : List.of(token, tls, restored)) {
       Files.setOwner(path, owner);
     }
     assertEquals(Finding.Status.OK, examine(null).status());
+    Path table = restrict(Files.createFile(restored.resolve("000001.sst")), "rw-r--r--");
+    assertEquals(user + " cannot write everything in " + restored, examine(null).found());
+    Files.delete(table);
     assertEquals(Finding.Status.FAILED, examine("54322").status());
     assertEquals(Finding.Status.WARNING, examine("no-such-user").status());
   }

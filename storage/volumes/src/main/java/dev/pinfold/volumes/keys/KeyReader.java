@@ -3,6 +3,7 @@ package dev.pinfold.volumes.keys;
 import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.base.SecretPermissions;
 import dev.pinfold.volumes.spec.KeySource;
 import java.io.IOException;
 import java.io.InputStream;
@@ -36,15 +37,12 @@ public final class KeyReader {
   /// A key in hexadecimal digits, an end of line of two characters, and one byte that is too many.
   private static final int READ_MAX = HEX_LENGTH + 3;
 
-  private static final Set<PosixFilePermission> OTHERS =
-      PosixFilePermissions.fromString("---rwxrwx");
-
   private KeyReader() {}
 
   /// Gets a key.
   ///
   /// @throws ProblemException `key_file_missing`, `key_file_open_to_others`, `key_command_failed`,
-  ///     `invalid_key`
+  ///   `invalid_key`
   public static KeyBytes read(KeySource source) {
     byte[] read =
         switch (source) {
@@ -102,12 +100,12 @@ public final class KeyReader {
     try {
       Set<PosixFilePermission> permissions =
           Files.getPosixFilePermissions(file.toRealPath(), LinkOption.NOFOLLOW_LINKS);
-      if (permissions.stream().anyMatch(OTHERS::contains)) {
+      if (SecretPermissions.areOpen(permissions)) {
         throw new ProblemException(
             Problem.of(
                     Problem.Kind.INVALID,
                     ErrorCodes.KEY_FILE_OPEN_TO_OTHERS,
-                    "the key file is accessible to other users; run chmod 600 on it, and if others may"
+                    "the key file is accessible to other users; run chmod g-w,o= on it, and if others may"
                         + " have read it, rotate the key")
                 .with("file", file.toString())
                 .with("permissions", PosixFilePermissions.toString(permissions)));
@@ -145,14 +143,13 @@ public final class KeyReader {
     Thread.ofPlatform()
         .daemon()
         .name("pinfold-key-output")
-        .start(
-            () -> {
-              try (InputStream in = process.getInputStream()) {
-                printed.complete(in.readNBytes(READ_MAX));
-              } catch (IOException e) {
-                printed.completeExceptionally(e);
-              }
-            });
+        .start(() -> {
+          try (InputStream in = process.getInputStream()) {
+            printed.complete(in.readNBytes(READ_MAX));
+          } catch (IOException e) {
+            printed.completeExceptionally(e);
+          }
+        });
     try {
       process.getOutputStream().close();
       if (!process.waitFor(PATIENCE.toMillis(), TimeUnit.MILLISECONDS)) {

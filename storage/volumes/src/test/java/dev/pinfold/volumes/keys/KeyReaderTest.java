@@ -1,5 +1,6 @@
 package dev.pinfold.volumes.keys;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -71,7 +72,7 @@ class KeyReaderTest {
   @Test
   void aFileThatOthersCanReadIsRefused() throws IOException {
     Files.writeString(file, HEX);
-    for (String open : List.of("rw-r-----", "rw----r--", "rwx-w----")) {
+    for (String open : List.of("rw-r--r--", "rw----r--", "rwx-w----")) {
       Files.setPosixFilePermissions(file, PosixFilePermissions.fromString(open));
       ProblemException refused = refused(new KeySource.InFile(file));
       assertEquals("key_file_open_to_others", refused.problem().code());
@@ -79,6 +80,15 @@ class KeyReaderTest {
       // So is one that is reached by a link.
       Path link = Files.createSymbolicLink(folder.resolve("link" + open), file);
       assertEquals("key_file_open_to_others", refused(new KeySource.InFile(link)).problem().code());
+    }
+  }
+
+  @Test
+  void read_groupCanRead_acceptsTheKey() throws IOException {
+    Files.writeString(file, HEX);
+    Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r-----"));
+    try (KeyBytes key = KeyReader.read(new KeySource.InFile(file))) {
+      assertArrayEquals(HexFormat.of().parseHex(HEX), key.copy());
     }
   }
 
