@@ -6,6 +6,7 @@ import dev.pinfold.base.ProblemException;
 import dev.pinfold.base.tls.PemContext;
 import dev.pinfold.http.Api;
 import dev.pinfold.http.error.Failure;
+import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
@@ -218,7 +219,7 @@ public final class HttpListener implements AutoCloseable {
     LOG.info(
         "{} listens on {}:{}{}",
         config.name(),
-        config.host(),
+        new InetSocketAddress(config.host(), 0).getAddress().getHostAddress(),
         listener.port(),
         config.tls() == null ? "" : " with TLS");
     return listener;

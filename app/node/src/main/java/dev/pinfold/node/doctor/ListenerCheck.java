@@ -1,6 +1,7 @@
 package dev.pinfold.node.doctor;
 
 import dev.pinfold.node.config.Endpoint;
+import dev.pinfold.node.config.LoopbackNames;
 import dev.pinfold.node.config.NodeConfig;
 import java.io.IOException;
 import java.net.BindException;
@@ -21,6 +22,7 @@ final class ListenerCheck {
   }
 
   /// The result of the check.
+  ///
   /// @param served the listeners at which a Pinfold server responded
   /// @param date that server's time; null if it was not reported
   record Result(List<Finding> findings, List<Endpoint> served, @Nullable Instant date) {}
@@ -61,6 +63,9 @@ final class ListenerCheck {
                     + ".tls"));
       }
     }
+    for (String message : LoopbackNames.of(config)) {
+      findings.add(Finding.warning("listeners", message, LoopbackNames.ADVICE));
+    }
     if (config.endpoints().isEmpty()) {
       findings.add(
           Finding.warning("listeners", "no API is enabled", "enable cluster, pinning or admin"));
@@ -71,7 +76,7 @@ final class ListenerCheck {
   /// Tries to bind the address. Returns null on success, a warning if it is in use, and otherwise a
   /// failure.
   private static @Nullable Finding bind(Endpoint listener) {
-    InetSocketAddress address = listener.listen().socketAddress();
+    InetSocketAddress address = listener.listen().bound().socketAddress();
     if (address.isUnresolved()) {
       return Finding.failed(
           subject(listener),

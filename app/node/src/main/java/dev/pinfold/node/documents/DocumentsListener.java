@@ -44,7 +44,7 @@ public final class DocumentsListener implements AutoCloseable {
         MongoServer.start(
             database,
             new MongoServer.Options(
-                config.mongodb().listen().socketAddress(),
+                config.mongodb().listen().bound().socketAddress(),
                 tls(config),
                 password(config),
                 (text, client) -> account(authenticate(pins, text), client),

@@ -39,7 +39,7 @@ public final class SocketListener implements Listener {
     this.config =
         new ListenerConfig(
             endpoint.api(),
-            endpoint.listen().host(),
+            endpoint.listen().bound().host(),
             endpoint.listen().port(),
             tls == null ? null : new TlsFiles(tls.certificateFile(), tls.keyFile()),
             new ListenerConfig.Limits(limits.headerBytes(), limits.bodyBytes(), connections),
@@ -55,12 +55,11 @@ public final class SocketListener implements Listener {
     Exposure exposure = config.openToNetwork() ? Exposure.ANYWHERE : Exposure.LOOPBACK_ONLY;
     int connections = connections(config, true);
     return config.endpoints().stream()
-        .<Listener>map(
-            endpoint -> {
-              Api api = apis.apply(endpoint);
-              return new SocketListener(
-                  endpoint, config, connections, own -> HttpListener.start(own, api, exposure));
-            })
+        .<Listener>map(endpoint -> {
+          Api api = apis.apply(endpoint);
+          return new SocketListener(
+              endpoint, config, connections, own -> HttpListener.start(own, api, exposure));
+        })
         .toList();
   }
 

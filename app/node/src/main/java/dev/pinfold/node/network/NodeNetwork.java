@@ -59,19 +59,17 @@ public final class NodeNetwork {
     MutualTls tls = CertificateFiles.of(config).cluster();
     this.name = member != null ? member.name() : Objects.requireNonNull(shards).self().name();
     this.port =
-        new ClusterPort(Objects.requireNonNull(config.clusterListen()).socketAddress(), tls);
+        new ClusterPort(
+            Objects.requireNonNull(config.clusterListen()).bound().socketAddress(), tls);
     closing.add("cluster port", port::close);
     config
         .network()
         .addresses()
-        .forEach(
-            (role, address) ->
-                port.addListener(
-                    "network." + role.word(),
-                    address.socketAddress(),
-                    role == Role.CLUSTER
-                        ? Set.of(Topic.TENANT, Topic.PROBE)
-                        : Set.of(Topic.PROBE)));
+        .forEach((role, address) ->
+            port.addListener(
+                "network." + role.word(),
+                address.bound().socketAddress(),
+                role == Role.CLUSTER ? Set.of(Topic.TENANT, Topic.PROBE) : Set.of(Topic.PROBE)));
     // With its own connections, a bandwidth test shares no flow control window with other traffic.
     Dialer dialer = new Dialer(name, NetworkProbe.SERVICE, tls == null ? null : tls.read());
     closing.add("network probes", dialer::close);

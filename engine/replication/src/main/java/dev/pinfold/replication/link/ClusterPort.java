@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Safe for use by many threads.
 public final class ClusterPort implements AutoCloseable {
+  private static final System.Logger LOG = System.getLogger(ClusterPort.class.getName());
 
   /// The idle time before a keepalive ping, and the timeout for its response.
   static final int KEEP_ALIVE_SECONDS = 20;
@@ -94,6 +95,13 @@ public final class ClusterPort implements AutoCloseable {
     InetSocketAddress address = listener.address();
     try {
       listener.server().start();
+      LOG.log(
+          System.Logger.Level.INFO,
+          listener.name()
+              + " listens on "
+              + address.getAddress().getHostAddress()
+              + ":"
+              + listener.server().getPort());
     } catch (IOException e) {
       throw new ProblemException(
           Problem.of(
