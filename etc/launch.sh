@@ -158,8 +158,10 @@ launch() {
   if [ -t 2 ]; then terminal=true; fi
   # Java cannot determine the terminal's width either.
   if [ -t 1 ] && size=$(stty size <&1 2>/dev/null); then set -- -Dpinfold.columns="${size#* }" "$@"; fi
-  # The packages ship their native libraries already extracted.
-  if [ -d "$folder/native" ]; then set -- -Djava.library.path="$folder/native" "$@"; fi
+  # The build has extracted the native libraries. Without a path, zstd-jni prefers the one in its jar.
+  for library in "$folder"/native/libzstd-jni*.so; do
+    [ ! -f "$library" ] || set -- -Djava.library.path="$folder/native" -DZstdNativePath="$library" "$@"
+  done
   # JVM warnings must not reach standard output. Netty, which the Cassandra driver uses, needs sun.misc.Unsafe.
   exec "$java_home/bin/java" -Dpinfold.stderr.terminal=$terminal --enable-native-access=ALL-UNNAMED \
     --sun-misc-unsafe-memory-access=allow -Xlog:disable -Xlog:all=error,aot*=off,cds*=off:stderr "$@"
