@@ -15,6 +15,7 @@ import dev.pinfold.mongo.values.Values;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -54,7 +55,7 @@ public final class AutoCommitWorkspace implements Workspace, AutoCloseable {
   /// Lets the receipt answer a retry.
   ///
   /// @param response maps the changes of the first commit to the command's response, or to null if
-  ///     the command is not complete with them
+  ///   the command is not complete with them
   public void respondWith(Function<List<Change>, @Nullable BsonDocument> response) {
     this.response = response;
   }
@@ -165,18 +166,15 @@ public final class AutoCommitWorkspace implements Workspace, AutoCloseable {
     return !paths.isEmpty()
         && paths.size() <= PATHS_MAX
         && store.catalog().require(namespace).indexes().stream()
-            .noneMatch(
-                index ->
-                    index.sources().contains(Path.ROOT)
-                        || index.sources().stream()
-                                .mapToLong(
-                                    path ->
-                                        ComputedIndex.of(index) == null
-                                            ? (members.contains(path.segments().getFirst()) ? 1 : 0)
-                                            : Collections.frequency(
-                                                members, path.segments().getFirst()))
-                                .sum()
-                            > 1);
+            .noneMatch(index ->
+                index.sources().contains(Path.ROOT)
+                    || index.sources().stream()
+                            .mapToLong(path ->
+                                ComputedIndex.of(index) == null
+                                    ? (members.contains(path.segments().getFirst()) ? 1 : 0)
+                                    : Collections.frequency(members, path.segments().getFirst()))
+                            .sum()
+                        > 1);
   }
 
   private static void requireFitting(@Nullable BsonDocument document) {
@@ -197,10 +195,18 @@ public final class AutoCommitWorkspace implements Workspace, AutoCloseable {
       Supplier<List<Change>> changes,
       Function<DatabaseTransaction, List<Supplier<BsonDocument>>> body) {
     Durability durability = commits == 0 ? Durability.SYNCED : Durability.BUFFERED;
-    if (store.commit(access, durability, receipt, () -> response.apply(changes.get()), body)) {
+    if (store.commit(access, durability, receipt, () -> responseTo(changes.get()), body)) {
       receipt = null;
       commits++;
     }
+  }
+
+  private Store.@Nullable Response responseTo(List<Change> changes) {
+    BsonDocument fields = response.apply(changes);
+    Change first = changes.getFirst();
+    BsonDocument document =
+        Objects.requireNonNullElseGet(first.after(), () -> Objects.requireNonNull(first.before()));
+    return fields == null ? null : new Store.Response(fields, Ids.key(Ids.of(document)));
   }
 
   public boolean hasCommitted() {

@@ -4,6 +4,7 @@ import dev.pinfold.documents.Access;
 import dev.pinfold.documents.Database;
 import dev.pinfold.documents.DatabaseTransaction;
 import dev.pinfold.documents.ShardIsolation;
+import dev.pinfold.documents.query.HashTags;
 import dev.pinfold.mongo.store.Store.Receipt;
 import dev.pinfold.mongo.values.Code;
 import dev.pinfold.mongo.values.Values;
@@ -12,6 +13,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import org.bson.BsonDocument;
+import org.bson.BsonValue;
 import org.jspecify.annotations.Nullable;
 
 /// Stores the [Receipt]s. A session has one record, and in a sharded cluster also one for each hash
@@ -35,6 +37,9 @@ final class Receipts {
 
   private static final String RESPONSE = "response";
 
+  /// The field of a receipt whose response is stored with the hash tag of its document.
+  private static final String APART = "apart";
+
   /// A larger response is not stored, because it would double the cost of the write.
   private static final int RESPONSE_BYTES_MAX = 16 << 10;
 
@@ -46,6 +51,7 @@ final class Receipts {
   private final Records bySession;
   private final Records writesByTag;
   private final Records commitsByTag;
+  private final Records responses;
 
   Receipts(Database database, Clock clock) {
     this.database = database;
@@ -53,6 +59,7 @@ final class Receipts {
     this.bySession = new Records(database, "sessions");
     this.writesByTag = new Records(database, "receipts");
     this.commitsByTag = new Records(database, "commits");
+    this.responses = new Records(database, "responses");
   }
 
   /// See [Store#lastReceipt].
@@ -112,7 +119,12 @@ final class Receipts {
     for (Location at : locate(receipt)) {
       BsonDocument last = at.records().get(at.id());
       if (last != null && number(last) == receipt.number()) {
-        return last.getDocument(RESPONSE, null);
+        BsonDocument holder =
+            last.containsKey(APART)
+                ? responses.findBySuffix(
+                    "}" + receipt.session(), each -> number(each) == receipt.number())
+                : last;
+        return holder == null ? null : holder.getDocument(RESPONSE, null);
       }
     }
     return null;
@@ -122,11 +134,26 @@ final class Receipts {
       DatabaseTransaction transaction,
       Receipt receipt,
       List<Location> locations,
-      @Nullable BsonDocument response) {
-    boolean fits =
-        response != null
-            && response.values().stream().mapToLong(Values::size).sum() <= RESPONSE_BYTES_MAX;
-    put(transaction, receipt, locations, Values.document(RESPONSE, fits ? response : null));
+      Store.@Nullable Response response) {
+    if (response == null
+        || response.fields().values().stream().mapToLong(Values::size).sum() > RESPONSE_BYTES_MAX) {
+      put(transaction, receipt, locations, new BsonDocument());
+      return;
+    }
+    String tag = database.isSharded() ? HashTags.of(response.key()) : null;
+    if (tag == null
+        || response.fields().values().stream().allMatch(BsonValue::isNumber)
+        || locations.stream().allMatch(at -> at.id().startsWith(tag))) {
+      put(transaction, receipt, locations, Values.document(RESPONSE, response.fields()));
+      return;
+    }
+    // The hash tag may belong to a home region, which the document's values must not leave.
+    String id = tag + receipt.session();
+    if (Ids.fits(id)) {
+      BsonDocument record = Values.document(NUMBER, receipt.number(), RESPONSE, response.fields());
+      responses.put(transaction, id, record, clock.instant().plus(KEPT));
+    }
+    put(transaction, receipt, locations, Values.document(APART, true));
   }
 
   private void put(
@@ -206,5 +233,6 @@ final class Receipts {
     bySession.letEndIfUsed();
     writesByTag.letEndIfUsed();
     commitsByTag.letEndIfUsed();
+    responses.letEndIfUsed();
   }
 }

@@ -37,6 +37,11 @@ public final class Store {
     }
   }
 
+  /// The response with which a receipt answers a retry.
+  ///
+  /// @param key the key of the document whose values the response can contain
+  record Response(BsonDocument fields, String key) {}
+
   final Database database;
 
   /// The open transaction that has written each document.
@@ -66,8 +71,8 @@ public final class Store {
     return changes;
   }
 
-  /// Returns the transaction number of a session's last committed write, or -1 if none is known.
-  /// A sharded cluster always returns -1, and checks the receipt with each write instead.
+  /// Returns the transaction number of a session's last committed write, or -1 if none is known. A
+  /// sharded cluster always returns -1, and checks the receipt with each write instead.
   public long lastReceipt(String session) {
     return receipts.last(session);
   }
@@ -140,7 +145,7 @@ public final class Store {
       Access access,
       Durability durability,
       @Nullable Receipt receipt,
-      Supplier<@Nullable BsonDocument> response,
+      Supplier<@Nullable Response> response,
       Function<DatabaseTransaction, List<Supplier<BsonDocument>>> body) {
     List<Receipts.Location> locations =
         receipt == null ? List.of() : receipts.declare(receipt, access);

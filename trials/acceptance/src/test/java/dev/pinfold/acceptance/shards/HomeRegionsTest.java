@@ -7,10 +7,14 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.mongodb.MongoCommandException;
+import com.mongodb.MongoWriteException;
 import com.mongodb.client.ClientSession;
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoCollection;
 import com.mongodb.client.model.Filters;
+import com.mongodb.client.model.FindOneAndUpdateOptions;
+import com.mongodb.client.model.ReturnDocument;
+import com.mongodb.client.model.UpdateOptions;
 import com.mongodb.client.model.Updates;
 import dev.pinfold.acceptance.fixtures.Await;
 import dev.pinfold.acceptance.fixtures.Backup;
@@ -18,14 +22,20 @@ import dev.pinfold.acceptance.fixtures.Machines;
 import dev.pinfold.base.Disk;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Base64;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.bson.Document;
+import org.bson.conversions.Bson;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,6 +47,9 @@ import org.junit.jupiter.api.io.TempDir;
 class HomeRegionsTest {
   private static final int MEMBERS_PER_REGION = 3;
   private static final int USERS_PER_HOME = 10;
+
+  /// The number of sessions that repeat each write, so that their records are on several shards.
+  private static final int SESSIONS = 6;
 
   @TempDir Path directory;
 
@@ -143,6 +156,52 @@ class HomeRegionsTest {
         open(driver, tag + "savings");
       }
     }
+    for (int region = 0; region < Machines.COUNT; region++) {
+      for (int i = 0; i < SESSIONS; i++) {
+        try (ClientSession session = driver.startSession()) {
+          writeSecrets(driver, session, tag(driver, "user" + i, "h" + region), secretOf(region));
+        }
+      }
+    }
+  }
+
+  private static String secretOf(int region) {
+    return "passport-" + region + "-4f9a7c1e0b3d5a68";
+  }
+
+  /// Runs every write command on documents with a secret, mostly without a hash tag in its filter.
+  private static void writeSecrets(
+      MongoClient driver, ClientSession session, String tag, String secret) {
+    MongoCollection<Document> people = driver.getDatabase("bank").getCollection("people");
+    Function<String, Document> person =
+        name -> new Document("_id", tag + name + secret).append("secret", secret);
+    Bson all = Filters.eq("secret", secret);
+    Bson visit = Updates.inc("visits", 1);
+    people.insertMany(
+        session, List.of(new Document("secret", "none"), person.apply("a"), person.apply("b")));
+    people.updateOne(session, all, visit);
+    people.updateMany(session, all, visit);
+    people.replaceOne(session, all, new Document("secret", secret));
+    people.updateOne(
+        session,
+        Filters.eq("absent", tag),
+        Updates.setOnInsert(person.apply("c")),
+        new UpdateOptions().upsert(true));
+    people.findOneAndUpdate(session, all, visit);
+    people.findOneAndReplace(session, all, new Document("secret", secret));
+    people.findOneAndUpdate(
+        session,
+        Filters.eq("missing", tag),
+        Updates.setOnInsert(person.apply("d")),
+        new FindOneAndUpdateOptions().upsert(true).returnDocument(ReturnDocument.AFTER));
+    assertThrows(MongoWriteException.class, () -> people.insertOne(session, person.apply("a")));
+    session.withTransaction(() -> {
+      people.insertOne(session, new Document("secret", "none"));
+      return people.findOneAndUpdate(session, all, visit);
+    });
+    people.findOneAndDelete(session, all);
+    people.deleteOne(session, all);
+    people.deleteMany(session, all);
   }
 
   private void open(MongoClient driver, String id) {
@@ -183,12 +242,10 @@ class HomeRegionsTest {
     MongoCollection<Document> accounts = accounts(driver);
     accounts.updateOne(Filters.eq(tag + "checking"), Updates.inc("balance", 5));
     try (ClientSession session = driver.startSession()) {
-      session.withTransaction(
-          () -> {
-            accounts.updateOne(session, Filters.eq(tag + "checking"), Updates.inc("balance", -30));
-            return accounts.updateOne(
-                session, Filters.eq(tag + "savings"), Updates.inc("balance", 30));
-          });
+      session.withTransaction(() -> {
+        accounts.updateOne(session, Filters.eq(tag + "checking"), Updates.inc("balance", -30));
+        return accounts.updateOne(session, Filters.eq(tag + "savings"), Updates.inc("balance", 30));
+      });
     }
     ledger.merge(tag + "checking", -25, Integer::sum);
     ledger.merge(tag + "savings", 30, Integer::sum);
@@ -207,6 +264,15 @@ class HomeRegionsTest {
         found.computeIfAbsent(id, _ -> new HashSet<>()).add(member);
       }
     }
+    for (int region = 0; region < Machines.COUNT; region++) {
+      int home = region;
+      assertEquals(
+          Set.of(home),
+          found.getOrDefault(secretOf(home), Set.of()).stream()
+              .map(member -> member / MEMBERS_PER_REGION)
+              .collect(Collectors.toSet()),
+          "the regions that store the secret");
+    }
     for (String id : ledger.keySet()) {
       int region = regions.get(id.substring(0, id.indexOf('}') + 1));
       Set<Integer> members = found.getOrDefault(id, Set.of());
@@ -217,12 +283,27 @@ class HomeRegionsTest {
     }
   }
 
+  /// Returns a text as it is, in hexadecimal digits, and in Base64 at each of three offsets.
+  private static Stream<String> encodings(String text) {
+    Stream<String> base64 =
+        IntStream.range(0, 3)
+            .mapToObj(shift ->
+                Base64.getEncoder().encodeToString((" ".repeat(shift) + text).getBytes(ISO_8859_1)))
+            .map(encoded -> encoded.substring(4, encoded.length() - 4));
+    return Stream.concat(
+        Stream.of(text, HexFormat.of().formatHex(text.getBytes(ISO_8859_1))), base64);
+  }
+
   private Set<String> idsOn(Path shards) throws Exception {
     Set<String> ids = new HashSet<>();
     try (Stream<Path> files = Files.walk(shards)) {
       for (Path file : files.filter(Files::isRegularFile).toList()) {
         String bytes = Files.readString(file, ISO_8859_1);
-        ledger.keySet().stream().filter(bytes::contains).forEach(ids::add);
+        Stream.concat(
+                ledger.keySet().stream(),
+                IntStream.range(0, Machines.COUNT).mapToObj(HomeRegionsTest::secretOf))
+            .filter(text -> encodings(text).anyMatch(bytes::contains))
+            .forEach(ids::add);
       }
     }
     return ids;
