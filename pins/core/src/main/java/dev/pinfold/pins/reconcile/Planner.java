@@ -131,11 +131,15 @@ final class Planner {
     if (sweep.reason() == SweepId.Reason.SHORT && hasRegainedSource(pin, state)) {
       return new Command.Recover(pin.cid(), null);
     }
-    if (sweep.reason() != SweepId.Reason.RULES || sweep.equals(SweepId.STATUSES)) {
+    if (sweep.reason() != SweepId.Reason.RULES) {
       return null;
     }
+    // A rollback from release 1.0.0 has removed block sizes, so the upgrade checks them again.
     if (DirectRules.lacksBlockSize(pin)) {
       return SizeRules.measure(pin.cid(), PinMode.DIRECT, 0);
+    }
+    if (sweep.equals(SweepId.STATUSES)) {
+      return null;
     }
     // A conversion that was handed out while unpins were held has no effect.
     return DirectRules.isNarrowing(pin)
