@@ -3,9 +3,8 @@
 # 1 for a single server, or 3 for a replicated cluster. This cannot be changed after the installation.
 members: 1
 
-# Pinfold configuration keys in dotted form, such as "replication.max: 2". They override the keys that the chart sets.
-config:
-  gc.watermark: 80
+# Pinfold configuration keys in nested or dotted form. They override the keys that the chart sets, such as "gc.watermark: 80".
+config: {}
 
 server:
   # Required: the image that you have built and pushed, with its tag.
@@ -21,8 +20,14 @@ server:
   # Names of Secrets whose keys become files in /etc/pinfold, for configuration keys that name a file.
   extraSecrets: []
   serviceAccountName: ""
+  # The type of the Service of the APIs.
+  serviceType: ClusterIP
   nodeSelector: {}
   tolerations: []
+  priorityClassName: ""
+  podAnnotations: {}
+  # Leave a pod unscheduled rather than spread the pods unevenly over the zones.
+  requireZones: false
 
 # Each storage pod runs Kubo and its agent.
 storage:
@@ -31,6 +36,21 @@ storage:
   storageClass: ""
   nodeSelector: {}
   tolerations: []
+  priorityClassName: ""
+  podAnnotations: {}
+  # Leave a pod unscheduled rather than spread the pods unevenly over the zones.
+  requireZones: false
+  # Further sets of pods, by name, each with any of the values above. A group's joinSecret names a Secret whose "join.token" grants
+  # the tags of its peers.
+  groups: {}
+
+# Access to the daemons from the public IPFS network.
+swarm:
+  # LoadBalancer or NodePort creates a Service for each storage pod.
+  serviceType: ""
+  annotations: {}
+  # The public multiaddresses of each pod, by its name.
+  announce: {}
 
 agent:
   # Required unless storage.replicas is 0.

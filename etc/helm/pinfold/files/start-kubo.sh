@@ -1,6 +1,7 @@
 #!/bin/sh
 # Configures and starts Kubo for the Helm chart and the Compose files.
-# Each line of KUBO_CONFIG has a configuration key, a space and a JSON value.
+# Each line of KUBO_CONFIG has a configuration key, a space and a JSON value. Each line of KUBO_ANNOUNCE has the name of a pod,
+# a space and a JSON array of its public addresses.
 set -eu
 
 if [ ! -f "$IPFS_PATH/config" ]; then
@@ -10,7 +11,10 @@ if [ ! -f "$IPFS_PATH/config" ]; then
 fi
 # After a crash, this file would direct the following commands to the dead daemon.
 rm -f "$IPFS_PATH/api"
+# "ipfs config" rejects the repository of an earlier release.
+ipfs repo migrate
 
+announce=$(printf '%s\n' "${KUBO_ANNOUNCE:-}" | sed -n "s/^${POD_NAME:-} //p")
 secret=$(cat /etc/pinfold/kubo.token)
 printf '%s\n' \
   "API.Authorizations {\"pinfold\": {\"AuthSecret\": \"$secret\", \"AllowedPaths\": [\"/api/v0\"]}}" \
@@ -19,9 +23,10 @@ printf '%s\n' \
   'Gateway.NoFetch true' \
   'Discovery.MDNS.Enabled false' \
   'Swarm.DisableNatPortMap true' \
+  "${POD_NAME:+Addresses.AppendAnnounce ${announce:-[]}}" \
   "${KUBO_CONFIG:-}" |
   while read -r key value; do
     [ -z "$key" ] || ipfs config --json "$key" "$value"
   done
 
-exec ipfs daemon --migrate
+exec ipfs daemon

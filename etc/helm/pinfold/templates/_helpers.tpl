@@ -33,10 +33,27 @@ mongodb: 27017
 {allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: {drop: [ALL]}}
 {{- end }}
 
-{{/* The fields that all pods share. Arguments: the root context and the component. */}}
+{{/* The values of each StatefulSet of storage pods, by its name, as JSON. */}}
+{{- define "pinfold.storageSets" -}}
+{{- $common := omit .Values.storage "groups" }}
+{{- $sets := dict }}
+{{- if $common.replicas }}
+{{- $_ := set $sets (print .Release.Name "-storage") $common }}
+{{- end }}
+{{- range $name, $group := .Values.storage.groups }}
+{{- $own := deepCopy $common }}
+{{- range $key, $value := $group }}
+{{- $_ := set $own $key $value }}
+{{- end }}
+{{- $_ := set $sets (print $.Release.Name "-storage-" $name) (set $own "group" $name) }}
+{{- end }}
+{{- toJson $sets }}
+{{- end }}
+
+{{/* The fields that all pods share. Arguments: the root context, the values of the pods, and the component. */}}
 {{- define "pinfold.pod" -}}
 {{- $values := (first .).Values }}
-{{- $own := get $values (last .) -}}
+{{- $own := index . 1 -}}
 automountServiceAccountToken: false
 enableServiceLinks: false
 terminationGracePeriodSeconds: 60
@@ -44,6 +61,15 @@ securityContext: {{ toJson $values.podSecurityContext }}
 imagePullSecrets: {{ toJson $values.imagePullSecrets }}
 nodeSelector: {{ toJson $own.nodeSelector }}
 tolerations: {{ toJson $own.tolerations }}
+{{- with $own.priorityClassName }}
+priorityClassName: {{ quote . }}
+{{- end }}
+topologySpreadConstraints:
+  - maxSkew: 1
+    topologyKey: topology.kubernetes.io/zone
+    whenUnsatisfiable: {{ if $own.requireZones }}DoNotSchedule{{ else }}ScheduleAnyway{{ end }}
+    labelSelector:
+      matchLabels: {{ include "pinfold.labels" . }}
 affinity:
   podAntiAffinity:
     preferredDuringSchedulingIgnoredDuringExecution:

@@ -1,5 +1,6 @@
 {{- define "pinfold.config" -}}
 data: /var/lib/pinfold
+gc.watermark: 80
 admin.token-file: admin.token
 admin.join-token-file: join.token
 cluster.credentials-file: users.yaml
@@ -19,8 +20,8 @@ gateway.listen: 0.0.0.0:8080
 gateway.plaintext: true
 {{- end }}
 {{- end }}
-{{- if .Values.storage.replicas }}
-ipfs.add-api: http://{{ .Release.Name }}-storage-0.{{ .Release.Name }}-storage.{{ include "pinfold.domain" . }}:5001
+{{- with include "pinfold.storageSets" . | fromJson | keys | sortAlpha | first }}
+ipfs.add-api: http://{{ . }}-0.{{ $.Release.Name }}-storage.{{ include "pinfold.domain" $ }}:5001
 ipfs.add-authorization-file: kubo.token
 {{- end }}
 {{- if gt (int .Values.members) 1 }}
@@ -37,8 +38,7 @@ replicated.members:
 {{- fail "backup.to=/backup needs backup.existingClaim" }}
 {{- end }}
 backup.to: {{ print . "/pins" | quote }}
-# backup.key-file needs mode 0600, but Kubernetes lets a non-root pod read a Secret only through its group.
-backup.key-command: [cat, /etc/pinfold/backup.key]
+backup.key-file: backup.key
 backup.restore-if-empty: true
 {{- if $.Values.backup.content }}
 backup.content.to: {{ print . "/content" | quote }}
@@ -46,7 +46,17 @@ backup.content.to: {{ print . "/content" | quote }}
 {{- end }}
 {{- end }}
 
+{{/* The dotted names of all keys in a map, separated by spaces. Arguments: a prefix and the map. */}}
+{{- define "pinfold.keys" -}}
+{{- range $key, $value := last . }} {{ first $ }}{{ $key }}
+{{- if kindIs "map" $value }}{{ include "pinfold.keys" (list (print (first $) $key ".") $value) }}{{ end }}
+{{- end }}
+{{- end }}
+
 {{- $config := include "pinfold.config" . | fromYaml }}
+{{- range include "pinfold.keys" (list "" .Values.config) | replace "backup.key-command" "backup.key-file" | splitList " " }}
+{{- $_ := unset $config . }}
+{{- end }}
 {{- range $key, $value := .Values.config }}
 {{- $_ := set $config $key $value }}
 {{- end }}

@@ -32,8 +32,11 @@ spec:
         checksum/config: {{ include (print .Template.BasePath "/config.yaml") . | sha256sum }}
         # The servers read the join token at startup, and it changes with this number.
         pinfold/storage-replicas: {{ quote .Values.storage.replicas }}
+        {{- range $key, $value := .Values.server.podAnnotations }}
+        {{ quote $key }}: {{ quote $value }}
+        {{- end }}
     spec:
-      {{- include "pinfold.pod" (list . "server") | nindent 6 }}
+      {{- include "pinfold.pod" (list . .Values.server "server") | nindent 6 }}
       {{- with .Values.server.serviceAccountName }}
       serviceAccountName: {{ quote . }}
       {{- end }}

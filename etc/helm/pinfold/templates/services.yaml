@@ -5,6 +5,7 @@ metadata:
   name: {{ .Release.Name }}
   labels: {{ $labels }}
 spec:
+  type: {{ .Values.server.serviceType | default "ClusterIP" }}
   selector: {{ $labels }}
   ports:
     {{- /* MongoDB drivers need the pods' own names, because a cursor exists on one member. */}}

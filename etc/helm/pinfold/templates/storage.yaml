@@ -1,67 +1,106 @@
-{{- if .Values.storage.replicas }}
 {{- $labels := include "pinfold.labels" (list . "storage") }}
+{{- $sets := include "pinfold.storageSets" . | fromJson }}
+{{- $swarm := .Values.swarm | default dict }}
+{{- $announce := $swarm.announce | default dict }}
+{{- range $name, $own := $sets }}
+{{- if gt (len $name) 52 }}
+{{- fail (print $name " has more than 52 characters: shorten the name of the release or the group") }}
+{{- end }}
+{{- /* A StatefulSet adopts only pods with its name, so the selector of the pods without a group may match the others. */}}
+{{- $selector := include "pinfold.labels" (list $ "storage") | print "labels: " | fromYaml | dig "labels" dict }}
+{{- with $own.group }}
+{{- $_ := set $selector "pinfold/group" . }}
+{{- end }}
+{{- $pods := list }}
+{{- range until (int $own.replicas) }}
+{{- $pods = append $pods (print $name "-" .) }}
+{{- end }}
+---
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
-  name: {{ .Release.Name }}-storage
+  name: {{ $name }}
   labels: {{ $labels }}
 spec:
-  replicas: {{ .Values.storage.replicas }}
-  serviceName: {{ .Release.Name }}-storage
+  replicas: {{ int $own.replicas }}
+  serviceName: {{ $.Release.Name }}-storage
   podManagementPolicy: Parallel
   selector:
-    matchLabels: {{ $labels }}
+    matchLabels: {{ toJson $selector }}
   volumeClaimTemplates:
-    {{- include "pinfold.claim" .Values.storage | nindent 4 }}
+    {{- include "pinfold.claim" $own | nindent 4 }}
   template:
     metadata:
-      labels: {{ $labels }}
+      labels: {{ toJson $selector }}
+      annotations: {{ toJson ($own.podAnnotations | default dict) }}
     spec:
-      {{- include "pinfold.pod" (list . "storage") | nindent 6 }}
+      {{- include "pinfold.pod" (list $ $own "storage") | nindent 6 }}
       containers:
         - name: kubo
-          image: {{ quote .Values.kubo.image }}
+          image: {{ quote $.Values.kubo.image }}
           command:
             - sh
             - -c
-            - {{ .Files.Get "files/start-kubo.sh" | toJson }}
+            - {{ $.Files.Get "files/start-kubo.sh" | toJson }}
           env:
             - {name: HOME, value: /data/ipfs}
             - {name: IPFS_PATH, value: /data/ipfs/repository}
+            - name: POD_NAME
+              valueFrom:
+                fieldRef: {fieldPath: metadata.name}
+            - name: KUBO_ANNOUNCE
+              value: |
+                # Pods of {{ $name }}
+                {{- range $pod := $pods }}
+                {{- with get $announce $pod }}
+                {{ $pod }} {{ toJson . }}
+                {{- end }}
+                {{- end }}
             - name: KUBO_CONFIG
               value: |
-                Datastore.StorageMax "{{ .Values.storage.size }}B"
-                {{- range $key, $value := .Values.kubo.config }}
+                Datastore.StorageMax "{{ $own.size }}B"
+                {{- range $key, $value := $.Values.kubo.config }}
                 {{ $key }} {{ toJson $value }}
                 {{- end }}
           ports:
             - {name: swarm, containerPort: 4001}
             - {name: swarm-udp, containerPort: 4001, protocol: UDP}
-          resources: {{ toJson .Values.kubo.resources }}
-          securityContext: {{ include "pinfold.containerSecurity" . }}
+            - {name: gateway, containerPort: 8080}
+          # The CID is that of an empty block, which needs no storage. A migration of the repository can take an hour.
+          startupProbe:
+            httpGet: {scheme: HTTP, port: gateway, path: /ipfs/bafkqaaa}
+            periodSeconds: 5
+            timeoutSeconds: 5
+            failureThreshold: 720
+          livenessProbe:
+            httpGet: {scheme: HTTP, port: gateway, path: /ipfs/bafkqaaa}
+            timeoutSeconds: 10
+            failureThreshold: 12
+          resources: {{ toJson $.Values.kubo.resources }}
+          securityContext: {{ include "pinfold.containerSecurity" $ }}
           volumeMounts:
             - {name: data, mountPath: /data/ipfs}
             - {name: config, mountPath: /etc/pinfold, readOnly: true}
         - name: agent
-          image: {{ required "agent.image is required" .Values.agent.image | quote }}
+          image: {{ required "agent.image is required" $.Values.agent.image | quote }}
           args:
             - agent
             # A Service could hide the pod's address, which the gateway needs.
-            - --server=https://{{ include "pinfold.hosts" . | fromYamlArray | join ":9096,https://" }}:9096
+            - --server=https://{{ include "pinfold.hosts" $ | fromYamlArray | join ":9096,https://" }}:9096
             - --ca=/etc/pinfold/ca.crt
             - --join-token-file=/etc/pinfold/join.token
             - --ipfs-authorization-file=/etc/pinfold/kubo.token
             # The peer's token shares the volume of the daemon's identity, so neither outlives the other.
             - --state-dir=/data/ipfs/agent
-            {{- range .Values.agent.args }}
+            {{- range $.Values.agent.args }}
             - {{ quote . }}
             {{- end }}
           readinessProbe:
             exec:
               command: [sh, -c, 'find "$PINFOLD_AGENT_HEALTH_FILE" -mmin -1 | grep -q .']
             timeoutSeconds: 5
-          resources: {{ toJson .Values.agent.resources }}
-          securityContext: {{ include "pinfold.containerSecurity" . }}
+          resources: {{ toJson $.Values.agent.resources }}
+          securityContext: {{ include "pinfold.containerSecurity" $ }}
           volumeMounts:
             - {name: data, mountPath: /data/ipfs}
             - {name: config, mountPath: /etc/pinfold, readOnly: true}
@@ -71,14 +110,40 @@ spec:
             defaultMode: 0440
             sources:
               - secret:
-                  name: {{ include "pinfold.secret" (list . "credentials") }}
+                  name: {{ include "pinfold.secret" (list $ "credentials") }}
                   items:
-                    - {key: join.token, path: join.token}
                     - {key: kubo.token, path: kubo.token}
               - secret:
-                  name: {{ include "pinfold.secret" (list . "api-tls") }}
+                  name: {{ $own.joinSecret | default (include "pinfold.secret" (list $ "credentials")) }}
+                  items:
+                    - {key: join.token, path: join.token}
+              - secret:
+                  name: {{ include "pinfold.secret" (list $ "api-tls") }}
                   items:
                     - {key: ca.crt, path: ca.crt}
+{{- if $swarm.serviceType }}
+{{- range $pods }}
+---
+apiVersion: v1
+kind: Service
+metadata:
+  name: {{ . }}
+  labels: {{ $labels }}
+  annotations: {{ toJson ($swarm.annotations | default dict) }}
+spec:
+  type: {{ $swarm.serviceType }}
+  # Kubo limits the connections per source address.
+  externalTrafficPolicy: Local
+  # Other peers can fetch from the daemon while its agent has no server.
+  publishNotReadyAddresses: true
+  selector: {statefulset.kubernetes.io/pod-name: {{ . }}}
+  ports:
+    - {name: swarm, port: 4001, targetPort: swarm}
+    - {name: swarm-udp, port: 4001, targetPort: swarm-udp, protocol: UDP}
+{{- end }}
+{{- end }}
+{{- end }}
+{{- if $sets }}
 ---
 # Kubo's gateway has no authentication and applies no denylist, so only the servers may reach it.
 apiVersion: networking.k8s.io/v1

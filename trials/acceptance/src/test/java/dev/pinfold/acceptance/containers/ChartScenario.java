@@ -42,11 +42,11 @@ final class ChartScenario {
     Files.writeString(
         directory.resolve("values.yaml"),
         """
-    server: {image: server}
-    agent: {image: agent}
-    kubo: {image: kubo, config: %s}
-    backup: {to: /backup, existingSecret: backup, content: true}
-    """
+        server: {image: server}
+        agent: {image: agent}
+        kubo: {image: kubo, config: %s}
+        backup: {to: /backup, existingSecret: backup, content: true}
+        """
             .formatted(Content.offlineKubo()));
     cluster
         .run(
@@ -93,12 +93,47 @@ final class ChartScenario {
   }
 
   private void runSingleServer() throws Exception {
-    install("one", "storage.replicas=1,podSecurityContext.runAsUser=12345").orFail();
+    install("one", "storage.replicas=1,podSecurityContext.runAsUser=12345,config.gc.watermark=70")
+        .orFail();
     pods.awaitRollout();
     awaitServed(Content.pin(pods.container("one-server-0")), "one", 1);
     assertEquals(401, PodRunner.status("https://one-server-0:9096/v1/peers"));
     assertEquals(401, PodRunner.status("https://one-server-0:9094/pins"));
     assertEquals(403, PodRunner.status("http://one-storage-0:5001/api/v0/id"));
+    addPublicGroup();
+  }
+
+  private void addPublicGroup() throws Exception {
+    String create =
+        "cd /var/lib/pinfold/tmp && pinfold token create --join --tag tier=cold --to join.token >&2 && cat join.token";
+    Files.writeString(
+        directory.resolve("join.token"),
+        pods.container("one-server-0").exec(List.of("sh", "-c", create)).orFail().output());
+    cluster.run("kubectl create secret generic cold --from-file=join.token").orFail();
+    String address = "/ip4/127.0.0.9/tcp/4001";
+    cluster
+        .run(
+            "helm upgrade one \"$CHART\" --reuse-values --set storage.groups.cold.replicas=1,"
+                + "storage.groups.cold.joinSecret=cold,swarm.serviceType=NodePort,"
+                + "swarm.announce.one-storage-cold-0={"
+                + address
+                + "}")
+        .orFail();
+    pods.awaitRollout();
+    assertEquals(
+        "one-storage-cold-0", endpoints("one-storage-cold-0").at("/0/targetRef/name").asText());
+    String peers =
+        pods.container("one-server-0")
+            .exec(List.of("pinfold", "peer", "ls", "--json"))
+            .orFail()
+            .output();
+    assertEquals(
+        1,
+        peers
+            .lines()
+            .filter(peer -> peer.contains("\"tier\":\"cold\"") && peer.contains(address))
+            .count(),
+        peers);
   }
 
   private void uninstall(String release) throws Exception {
@@ -141,15 +176,14 @@ final class ChartScenario {
       orders.insertOne(new Document("_id", 0));
       AtomicBoolean finished = new AtomicBoolean();
       FutureTask<Long> writer =
-          new FutureTask<>(
-              () -> {
-                long written = 1;
-                while (!finished.get()) {
-                  orders.insertOne(new Document("_id", written++));
-                  Thread.sleep(100);
-                }
-                return written;
-              });
+          new FutureTask<>(() -> {
+            long written = 1;
+            while (!finished.get()) {
+              orders.insertOne(new Document("_id", written++));
+              Thread.sleep(100);
+            }
+            return written;
+          });
       Thread.startVirtualThread(writer);
       upgrade("config.lease=6m,agent.args={--pins=5}").orFail();
       pods.awaitRollout();
