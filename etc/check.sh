@@ -6,8 +6,8 @@
 # lint [JVM OPTIONS]        lints the code, scripts and workflow, and checks the format; requires build_all
 
 readonly REPORTS=${root:?}/target/test-reports
-readonly CHECKED_SCRIPTS=(dev .ci/run etc/{check,suites,find-tools,find-kubo,find-test-programs}.sh etc/locks/update-conda
-  etc/compose/setup.sh etc/helm/pinfold/files/start-kubo.sh trials/acceptance/src/test/sh/build-images.sh)
+readonly CHECKED_SCRIPTS=(dev .ci/run etc/{check,suites,native-libraries,find-tools,find-kubo,find-test-programs}.sh etc/locks/update-conda
+  etc/compose/setup.sh etc/helm/pinfold/files/start-kubo.sh trials/acceptance/src/test/sh/{build-images,store-file}.sh)
 
 # All files of this commit have passed Error Prone. Replace it with a later commit on which ./dev lint has passed.
 readonly LINT_BASELINE=6936f156
