@@ -213,6 +213,7 @@ class CapacityPlanTest {
                 "backup-*",
                 "backup-bases",
                 "backup-journal",
+                "backup-members",
                 "backup-verification",
                 "certificates",
                 "checkpoints",
