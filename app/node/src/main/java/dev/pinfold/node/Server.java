@@ -118,7 +118,7 @@ public final class Server implements AutoCloseable {
     for (PrivateFiles.Open open : PrivateFiles.openToAll(config)) {
       LOG.warn("{} is accessible to other users: {}", open.file(), open.advice());
     }
-    LoopbackNames.of(config).forEach(message -> LOG.warn("{}: {}", message, LoopbackNames.ADVICE));
+    LoopbackNames.log(config);
     TemporaryDirectory.use(config.data(), closing);
     LostThreads threads = LostThreads.watch();
     closing.add("thread watcher", threads::close);
