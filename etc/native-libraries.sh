@@ -11,8 +11,8 @@ readonly NATIVE_JARS=(rocksdbjni zstd-jni jffi duckdb_jdbc ratis-thirdparty-misc
 extract_native() (
   local scratch entries pattern
   case "$1" in
-    x86_64) pattern='rocksdbjni-linux64\.so|^linux/amd64/.*\.so|x86_64-Linux/.*\.so|so_linux_amd64|linux_x86_64\.so' ;;
-    aarch64) pattern='rocksdbjni-linux-aarch64\.so|^linux/aarch64/.*\.so|aarch64-Linux/.*\.so|so_linux_arm64|linux_aarch_64\.so' ;;
+    x86_64) pattern='rocksdbjni-linux64\.so|^linux/amd64/.*\.so|x86_64-Linux/.*\.so|so_linux_amd64|netty_.*(linux|epoll)_x86_64\.so' ;;
+    aarch64) pattern='rocksdbjni-linux-aarch64\.so|^linux/aarch64/.*\.so|aarch64-Linux/.*\.so|so_linux_arm64|netty_.*(linux|epoll)_aarch_64\.so' ;;
     *) exit 0 ;;
   esac
   mapfile -t entries < <("$JAVA_HOME/bin/jar" --list --file "$2" | grep -E "($pattern)\$")
