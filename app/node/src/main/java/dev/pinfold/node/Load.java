@@ -164,8 +164,8 @@ public final class Load {
     @Override
     public BulkLoad.Status finish(Consumer<BulkLoad.Status> progress) {
       long pins =
-          load.finish(done -> progress.accept(new BulkLoad.Status(UNIT, done, 0, 0, false)));
-      return new BulkLoad.Status(UNIT, 0, 0, pins, true);
+          load.finish(done -> progress.accept(new BulkLoad.Status(UNIT, done, 0, 0, false, false)));
+      return new BulkLoad.Status(UNIT, 0, 0, pins, true, true);
     }
   }
 

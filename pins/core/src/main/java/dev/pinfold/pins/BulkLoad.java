@@ -14,8 +14,9 @@ public interface BulkLoad extends AutoCloseable {
   /// @param unit what the current stage counts, such as "pins written"
   /// @param total the amount of work in the current stage, or 0 if it is unknown
   /// @param pins the number of distinct pins, once it is known
-  /// @param finished whether the store is complete
-  record Status(String unit, long done, long total, long pins, boolean finished) {}
+  /// @param finished whether the load, or this machine's share of it, is complete
+  /// @param ready whether servers can open the store
+  record Status(String unit, long done, long total, long pins, boolean finished, boolean ready) {}
 
   /// Returns whether pins can be added. They cannot after the first step of any attempt.
   boolean isReading();

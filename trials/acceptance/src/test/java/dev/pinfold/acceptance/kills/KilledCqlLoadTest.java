@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// `pinfold load --store cql` is killed while it writes, and resumes.
+/// `pinfold load --store cql` is killed while it writes and resumes, and is run in shares.
 @Tag("cassandra")
 @Tag("kills")
 @Tag("scylladb")
@@ -57,6 +57,35 @@ class KilledCqlLoadTest {
     assertEquals(
         "30,000 pins, 30,000 requests: 0 findings",
         PinfoldCommand.run(OnCql.command(KEYSPACE, "check")).orFail().output().strip());
+  }
+
+  @Test
+  void sharesAcceptOnlyCopiesOfTheSameInput() throws Exception {
+    String keyspace = KEYSPACE + "_shares";
+    String pins =
+        IntStream.range(10, 90).mapToObj(KilledCqlLoadTest::line).collect(Collectors.joining());
+
+    String first = loadShare(keyspace, "1/2", pins).orFail().output();
+    assertTrue(first.contains("ready to serve when all shares are"), first);
+    Programs.Ended sameLength = loadShare(keyspace, "2/2", pins.replace(line(10), line(90)));
+    assertNotEquals(0, sameLength.status());
+    assertTrue(sameLength.errors().contains("other input files"), sameLength.errors());
+
+    String last = loadShare(keyspace, "2/2", pins).orFail().output();
+    assertTrue(last.contains("all shares are loaded"), last);
+    assertEquals(
+        "80 pins, 80 requests: 0 findings",
+        PinfoldCommand.run(OnCql.command(keyspace, "check")).orFail().output().strip());
+  }
+
+  /// Loads a share as a machine of its own, with its own copy of the input.
+  private Programs.Ended loadShare(String keyspace, String share, String pins) throws Exception {
+    Path machine = Files.createTempDirectory(directory, "machine");
+    Path file = Files.writeString(machine.resolve("state.json"), pins);
+    List<String> load = new ArrayList<>(List.of("load", file.toString(), "--share", share));
+    load.addAll(List.of("--store", "cql", "--data", machine.resolve("data").toString()));
+    load.addAll(OnCql.where(keyspace));
+    return PinfoldCommand.run(load.toArray(String[]::new));
   }
 
   /// Kills the load when a checkpoint covers some, but not all, of the rows of `pins`.

@@ -311,6 +311,8 @@ public final class LoadCommand implements Callable<Integer> {
     String keyspace = config.cql().session().keyspace();
     if (output.isJson()) {
       output.json(Json.object("pins", pins, "keyspace", keyspace, "finished", status.finished()));
+    } else if (status.ready() && !share.isWhole()) {
+      output.line("all shares are loaded; the keyspace " + keyspace + " is ready to serve");
     } else if (status.finished() && !share.isWhole()) {
       output.line(
           String.format(

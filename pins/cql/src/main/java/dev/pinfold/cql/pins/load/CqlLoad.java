@@ -74,6 +74,7 @@ public final class CqlLoad implements BulkLoad {
 
   private @Nullable Pass pass;
   private boolean finished;
+  private boolean ready;
 
   private CqlLoad(LoadTarget target, LoadOptions options, WorkDirectory work, LoadState state)
       throws IOException {
@@ -182,9 +183,7 @@ public final class CqlLoad implements BulkLoad {
                       : "the unfinished bulk load into this keyspace has another number of shares")
               .with("shares", mark.shares()));
     }
-    if (options.share().isWhole()
-        || !mark.matches(options)
-        || (mark.writing().testBit(share) && !done && !options.repeatable())) {
+    if (mark.shares() == 1 || (mark.writing().testBit(share) && !done && !options.repeatable())) {
       throw new ProblemException(LoadMark.unfinished().problem().with("shares", mark.shares()));
     }
     LoadState state = new LoadState(mark.number(), options.identity());
@@ -507,7 +506,7 @@ public final class CqlLoad implements BulkLoad {
       while (target.numbers().moment() < state.number + SKEW_MICROS) {
         LockSupport.parkNanos(Duration.ofMillis(50).toNanos());
       }
-      target.release(state.number, options.share());
+      ready = target.release(state.number, options.share());
       finished = true;
       work.delete();
     }
@@ -522,7 +521,7 @@ public final class CqlLoad implements BulkLoad {
           case ROWS -> "row groups written";
           case VERIFYING -> "rows verified";
         };
-    return new Status(unit, pass == null ? 0 : pass.done, state.total, state.pins, finished);
+    return new Status(unit, pass == null ? 0 : pass.done, state.total, state.pins, finished, ready);
   }
 
   /// Releases the keyspace if an undivided load has saved nothing.

@@ -72,12 +72,18 @@ public record LoadTarget(
   }
 
   /// Records the end of a share. The last one opens the keyspace to servers. Idempotent.
-  void release(long number, Share share) {
+  ///
+  /// @return whether all shares have ended
+  boolean release(long number, Share share) {
     LoadMark mark = LoadMark.update(cql, number, old -> old.withDone(share));
-    if (mark != null && mark.done().bitCount() == mark.shares()) {
+    if (mark != null && mark.done().bitCount() < mark.shares()) {
+      return false;
+    }
+    if (mark != null) {
       coverages.forEach(Coverage::complete);
       feed.loaded(number);
       mark.remove(cql);
     }
+    return true;
   }
 }
