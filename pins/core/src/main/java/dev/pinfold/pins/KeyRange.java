@@ -1,6 +1,7 @@
 package dev.pinfold.pins;
 
 import dev.pinfold.base.SipHash;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Objects;
@@ -37,6 +38,14 @@ public record KeyRange(int level, int index) {
     return keyOf(Integer.toString(number));
   }
 
+  /// Returns a key and a suffix as bytes whose unsigned order is that of the keys.
+  public static byte[] sortable(long key, byte... suffix) {
+    return ByteBuffer.allocate(Long.BYTES + suffix.length)
+        .putLong(key ^ Long.MIN_VALUE)
+        .put(suffix)
+        .array();
+  }
+
   /// Returns the range of a level that contains a key.
   public static KeyRange of(long key, int level) {
     return level == 0 ? ALL : new KeyRange(level, (int) ((key ^ Long.MIN_VALUE) >>> -level));
@@ -65,6 +74,10 @@ public record KeyRange(int level, int index) {
 
   public boolean contains(long key) {
     return first() <= key && key <= last();
+  }
+
+  public boolean containsOwner(int number) {
+    return level == 0 || contains(keyOfOwner(number));
   }
 
   public boolean overlaps(KeyRange other) {

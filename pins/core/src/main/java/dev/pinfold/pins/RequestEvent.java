@@ -46,6 +46,6 @@ public record RequestEvent(
 
   /// Returns whether the request belongs to an owner of a range.
   public boolean isOf(KeyRange owners) {
-    return owners.level() == 0 || owners.contains(KeyRange.keyOfOwner(request.owner()));
+    return owners.containsOwner(request.owner());
   }
 }

@@ -1,8 +1,10 @@
 package dev.pinfold.pins;
 
+import java.util.List;
 import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 
 /// The part of a restore, a bulk load or a check that one of several machines performs.
 ///
@@ -44,7 +46,22 @@ public record Share(int index, int count) {
 
   /// Returns whether one of some equal parts of the key space belongs to this share.
   public boolean contains(int part, int parts) {
-    return (long) part * count / parts == index;
+    return firstPart(parts) <= part && part < endPart(parts);
+  }
+
+  /// Returns the first of some equal parts of the key space that belongs to this share.
+  public int firstPart(int parts) {
+    return (int) Math.ceilDiv((long) index * parts, count);
+  }
+
+  /// Returns the part after the last one that belongs to this share.
+  public int endPart(int parts) {
+    return (int) Math.ceilDiv((index + 1L) * parts, count);
+  }
+
+  /// Returns the [names][#toString] of all shares of the same work, in order.
+  public List<String> allNames() {
+    return IntStream.range(0, count).mapToObj(each -> new Share(each, count).toString()).toList();
   }
 
   /// Returns `NUMBER/COUNT`.

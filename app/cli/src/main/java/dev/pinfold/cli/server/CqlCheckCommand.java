@@ -115,8 +115,8 @@ final class CqlCheckCommand implements Callable<Integer> {
 
   private ExitCode run(CqlPinStore store, Share share, Output output) {
     settle(store, output);
-    int first = Math.max(firstPart, Math.ceilDiv(share.index() * Check.PARTS, share.count()));
-    int last = Math.ceilDiv((share.index() + 1) * Check.PARTS, share.count());
+    int first = Math.max(firstPart, share.firstPart(Check.PARTS));
+    int last = share.endPart(Check.PARTS);
     int[] next = {first};
     try (StageProgress progress = new StageProgress(common)) {
       Check.Report report =

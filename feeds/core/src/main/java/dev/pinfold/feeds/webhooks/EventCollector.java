@@ -108,7 +108,7 @@ final class EventCollector {
   }
 
   static boolean isIn(KeyRange range, Webhook webhook) {
-    return range.contains(KeyRange.keyOfOwner(webhook.owner()));
+    return range.containsOwner(webhook.owner());
   }
 
   private Stream<Webhook> webhooks() {

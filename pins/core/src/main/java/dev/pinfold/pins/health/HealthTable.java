@@ -90,14 +90,7 @@ final class HealthTable implements AutoCloseable {
   }
 
   private byte[] keyOf(Cid cid) {
-    return keyOf(keys.applyAsLong(cid), cid.bytes());
-  }
-
-  private static byte[] keyOf(long key, byte[] cid) {
-    return ByteBuffer.allocate(Long.BYTES + cid.length)
-        .putLong(key ^ Long.MIN_VALUE)
-        .put(cid)
-        .array();
+    return KeyRange.sortable(keys.applyAsLong(cid), cid.bytes());
   }
 
   /// Returns the number of leaves. A split moves rows only to a new last leaf, so an iteration by
@@ -122,8 +115,8 @@ final class HealthTable implements AutoCloseable {
   ///
   /// @param after null, or a CID of the range
   synchronized List<Row> list(PinHealth health, KeyRange range, @Nullable Cid after, int max) {
-    byte[] key = after == null ? keyOf(range.first(), new byte[0]) : keyOf(after);
-    byte[] end = keyOf(range.last(), new byte[] {-1});
+    byte[] key = after == null ? KeyRange.sortable(range.first()) : keyOf(after);
+    byte[] end = KeyRange.sortable(range.last(), (byte) -1);
     List<Row> rows = new ArrayList<>();
     for (Leaf leaf : root.subMap(root.floorKey(key), end).values()) {
       if (rows.size() >= Math.min(max, count(health))) {

@@ -213,15 +213,20 @@ public enum RecordKind {
       if (!kind.isExported() && kind != MOVES) {
         String token = null;
         do {
-          Registry.Page page = kind.scan(registry, KeyRange.ALL, token);
-          ConcurrentWrites.runAll(
-              page.records().keySet().stream()
-                  .<Runnable>map(id -> () -> kind.remove(registry, id))
-                  .toList());
-          token = page.next();
+          token = kind.removePage(registry, token);
         } while (token != null);
       }
     }
+  }
+
+  /// Deletes one page of the records of this kind.
+  ///
+  /// @return the token of the next page, or null after the last one
+  public @Nullable String removePage(Registry registry, @Nullable String token) {
+    Registry.Page page = scan(registry, KeyRange.ALL, token);
+    ConcurrentWrites.runAll(
+        page.records().keySet().stream().<Runnable>map(id -> () -> remove(registry, id)).toList());
+    return page.next();
   }
 
   /// See [Registry#get].

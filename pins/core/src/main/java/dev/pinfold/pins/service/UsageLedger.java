@@ -319,7 +319,7 @@ public final class UsageLedger {
           if (cancelled.getAsBoolean()) {
             return;
           }
-          if (range.contains(KeyRange.keyOfOwner(owner))) {
+          if (range.containsOwner(owner)) {
             // Commands may run meanwhile, so the counters are read up to the current day.
             closeDays(owner, state, firstOpen, Collections.max(List.of(now, clock.instant())));
           }

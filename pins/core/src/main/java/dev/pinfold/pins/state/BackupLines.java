@@ -85,7 +85,7 @@ public final class BackupLines {
     LedgerRecords.Progress progress = ledger.progress();
     LocalDate first = progress == null ? UsageChange.dayOf(clock.instant()) : progress.firstOpen();
     for (int owner : ledger.numbers()) {
-      if (range.contains(KeyRange.keyOfOwner(owner))) {
+      if (range.containsOwner(owner)) {
         sink.accept(
             usage(UsageReplay.READING, owner, read(from.pins().usage(), owner, first, clock)));
       }

@@ -14,8 +14,6 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Keeps the machines of a divided import in step. Each records the last stage that it has
@@ -89,18 +87,15 @@ final class ImportStages {
     }
     await(() -> {
       Map<String, Reached> all = TABLE.list(registry, "", Integer.MAX_VALUE);
-      return shares().filter(other -> stage(all.get(other)).compareTo(stage) < 0).toList();
+      return share.allNames().stream()
+          .filter(other -> stage(all.get(other)).compareTo(stage) < 0)
+          .toList();
     });
-  }
-
-  private Stream<String> shares() {
-    return IntStream.range(0, share.count())
-        .mapToObj(index -> new Share(index, share.count()).toString());
   }
 
   /// Waits until the first share has completed the import.
   void awaitCompletion() {
-    await(() -> shares().limit(1).toList());
+    await(() -> share.allNames().subList(0, 1));
   }
 
   private void await(Supplier<List<String>> awaited) {
@@ -125,7 +120,7 @@ final class ImportStages {
   /// Deletes the records of a completed import.
   void clear() {
     if (!share.isWhole()) {
-      shares().forEach(id -> TABLE.remove(registry, id));
+      share.allNames().forEach(id -> TABLE.remove(registry, id));
     }
   }
 }

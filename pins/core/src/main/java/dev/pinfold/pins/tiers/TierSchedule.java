@@ -11,7 +11,6 @@ import dev.pinfold.pins.background.FeedFollower;
 import dev.pinfold.pins.background.Listing;
 import dev.pinfold.pins.background.Pacer;
 import dev.pinfold.pins.background.Walk;
-import dev.pinfold.pins.records.ConcurrentWrites;
 import dev.pinfold.pins.records.RecordKind;
 import dev.pinfold.pins.records.RecordTable;
 import java.time.Clock;
@@ -147,12 +146,7 @@ public final class TierSchedule {
   private boolean deleteObsoletePage() {
     String after = obsolete;
     if (after != null && range.index() == 0 && store.isUpgraded()) {
-      Registry.Page page = RecordKind.TIER_DUE.scan(registry, KeyRange.ALL, after);
-      ConcurrentWrites.runAll(
-          page.records().keySet().stream()
-              .<Runnable>map(id -> () -> RecordKind.TIER_DUE.remove(registry, id))
-              .toList());
-      obsolete = page.next();
+      obsolete = RecordKind.TIER_DUE.removePage(registry, after);
       return obsolete != null;
     }
     return false;

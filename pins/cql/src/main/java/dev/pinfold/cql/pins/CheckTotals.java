@@ -72,10 +72,7 @@ record CheckTotals(Summary summary, Map<CountSubject, long[]> counts) {
       return this;
     }
     store(registry, share.toString());
-    List<String> shares =
-        IntStream.range(0, share.count())
-            .mapToObj(index -> new Share(index, share.count()).toString())
-            .toList();
+    List<String> shares = share.allNames();
     List<Head> heads =
         shares.stream().flatMap(id -> Stream.ofNullable(HEADS.get(registry, id))).toList();
     // Only one machine may correct the counts.

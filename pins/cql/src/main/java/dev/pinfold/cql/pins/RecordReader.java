@@ -151,7 +151,10 @@ final class RecordReader {
   private Registry.Page scan(RecordLayout layout, KeyRange range, long first, int max) {
     Map<String, byte[]> records = new LinkedHashMap<>();
     RangeReader.Cursor<Row> cursor =
-        reader.open(new Table(), keyOf(first), RangeReader.after(keyOf(range.last())));
+        reader.open(
+            new Table(),
+            KeyRange.sortable(first),
+            RangeReader.after(KeyRange.sortable(range.last())));
     long read = 0;
     long bytes = 0;
     long previous = first;
@@ -173,10 +176,6 @@ final class RecordReader {
       }
     }
     return new Registry.Page(records, null);
-  }
-
-  private static byte[] keyOf(long token) {
-    return ByteBuffer.allocate(Long.BYTES).putLong(token ^ Long.MIN_VALUE).array();
   }
 
   /// The records with their own partitions.
@@ -211,7 +210,7 @@ final class RecordReader {
 
     @Override
     public byte[] key(Row row) {
-      return keyOf(row.getLong(0));
+      return KeyRange.sortable(row.getLong(0));
     }
   }
 }

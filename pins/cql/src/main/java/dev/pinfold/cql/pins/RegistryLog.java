@@ -4,9 +4,6 @@ import com.datastax.oss.driver.api.core.cql.BoundStatement;
 import com.datastax.oss.driver.api.core.cql.PreparedStatement;
 import com.datastax.oss.driver.api.core.cql.Row;
 import com.datastax.oss.driver.api.core.data.ByteUtils;
-import dev.pinfold.base.ErrorCodes;
-import dev.pinfold.base.Problem;
-import dev.pinfold.base.ProblemException;
 import dev.pinfold.cql.pins.writers.Numbers;
 import dev.pinfold.cql.pins.writers.Writers;
 import dev.pinfold.cql.session.Cql;
@@ -14,7 +11,6 @@ import dev.pinfold.cql.session.UpgradeMark;
 import dev.pinfold.pins.KeyRange;
 import dev.pinfold.pins.records.RecordKind;
 import java.nio.ByteBuffer;
-import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -22,7 +18,6 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
@@ -56,7 +51,7 @@ final class RegistryLog {
   static final long PERIOD_MICROS = 10_000_000;
   private static final int PAGE = 100;
   static final int BUCKET_LEVEL = 4;
-  private static final Duration SWITCH_TIMEOUT = Duration.ofSeconds(30);
+
   private static final String LAST_CHANGE = "$last-change";
   private static final String REMOVAL = "$removal/";
   private static final Set<String> EXPORTED =
@@ -125,17 +120,8 @@ final class RegistryLog {
 
   /// Waits for [#hasSwitched], after a number that [is after the switch][#isAfterSwitch].
   void awaitSwitch() {
-    long end = System.nanoTime() + SWITCH_TIMEOUT.toNanos();
-    while (watermark.getAsLong() < switchNumber) {
-      if (System.nanoTime() - end > 0 || Thread.currentThread().isInterrupted()) {
-        throw new ProblemException(
-            Problem.of(
-                Problem.Kind.UNAVAILABLE,
-                ErrorCodes.STORE_MOMENT_UNCLEAR,
-                "Cannot get a consistent snapshot: earlier changes are still in flight or their outcome is unknown. Retry later."));
-      }
-      LockSupport.parkNanos(Duration.ofMillis(20).toNanos());
-    }
+    Scans.awaitSettled(() -> watermark.getAsLong() >= switchNumber);
+
     switched = true;
   }
 

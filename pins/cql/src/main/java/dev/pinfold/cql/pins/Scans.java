@@ -21,6 +21,7 @@ import java.math.BigInteger;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// Scans all pins, ordered by the tokens of their slots, then by CID.
@@ -87,8 +88,15 @@ final class Scans {
   }
 
   private void awaitPast(long moment) {
+    awaitSettled(() -> Math.min(numbers.horizon(), writers.othersHorizon()) > moment);
+  }
+
+  /// Waits until earlier changes are settled.
+  ///
+  /// @throws ProblemException `store_moment_unclear` after a timeout
+  static void awaitSettled(BooleanSupplier isSettled) {
     long end = System.nanoTime() + LONGEST_WAIT.toNanos();
-    while (Math.min(numbers.horizon(), writers.othersHorizon()) <= moment) {
+    while (!isSettled.getAsBoolean()) {
       if (System.nanoTime() > end) {
         throw new ProblemException(
             Problem.of(

@@ -53,14 +53,18 @@ public final class PinScanner {
 
   /// Scans the tokens after `start`, up to and including `end`.
   public RangeReader.Cursor<List<Row>> tokens(long start, long end) {
-    return reader.open(new Table(PAGE), keyOf(start, LAST), keyOf(end, LAST));
+    return reader.open(
+        new Table(PAGE), KeyRange.sortable(start, LAST), KeyRange.sortable(end, LAST));
   }
 
   /// Scans the pins of a range.
   ///
   /// @param wanted the number of pins that the caller expects to take
   public RangeReader.Cursor<List<Row>> range(KeyRange range, int wanted) {
-    return reader.open(tableFor(wanted), keyOf(range.first(), FIRST), keyOf(range.last(), LAST));
+    return reader.open(
+        tableFor(wanted),
+        KeyRange.sortable(range.first(), FIRST),
+        KeyRange.sortable(range.last(), LAST));
   }
 
   /// Scans the pins of a range after a CID, which need not be in it.
@@ -68,8 +72,8 @@ public final class PinScanner {
     if (Tokens.ofSlot(slot) < range.first()) {
       return range(range, wanted);
     }
-    byte[] from = RangeReader.after(keyOf(Tokens.ofSlot(slot), cid.bytes()));
-    return reader.open(tableFor(wanted), from, keyOf(range.last(), LAST));
+    byte[] from = RangeReader.after(KeyRange.sortable(Tokens.ofSlot(slot), cid.bytes()));
+    return reader.open(tableFor(wanted), from, KeyRange.sortable(range.last(), LAST));
   }
 
   /// Only the row after a pin shows that the pin is complete.
@@ -77,15 +81,8 @@ public final class PinScanner {
     return new Table(Math.min(wanted, PAGE) + 1);
   }
 
-  private static byte[] keyOf(long token, byte[] cid) {
-    return ByteBuffer.allocate(Long.BYTES + cid.length)
-        .putLong(token ^ Long.MIN_VALUE)
-        .put(cid)
-        .array();
-  }
-
   private static byte[] keyOf(Row row) {
-    return keyOf(Tokens.ofSlot(row.getInt("slot")), bytes(row, "cid"));
+    return KeyRange.sortable(Tokens.ofSlot(row.getInt("slot")), bytes(row, "cid"));
   }
 
   private static byte[] bytes(Row row, String column) {
