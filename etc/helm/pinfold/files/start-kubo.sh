@@ -15,11 +15,19 @@ rm -f "$IPFS_PATH/api"
 ipfs repo migrate
 
 announce=$(printf '%s\n' "${KUBO_ANNOUNCE:-}" | sed -n "s/^${POD_NAME:-} //p")
+# An IPv6 listener fails on a host without IPv6, and accepts no IPv4 connections.
+all_addresses() {
+  if grep -qs . /proc/net/if_inet6; then
+    echo "[\"/ip4/0.0.0.0/tcp/$1\", \"/ip6/::/tcp/$1\"]"
+  else
+    echo "\"/ip4/0.0.0.0/tcp/$1\""
+  fi
+}
 secret=$(cat /etc/pinfold/kubo.token)
 printf '%s\n' \
   "API.Authorizations {\"pinfold\": {\"AuthSecret\": \"$secret\", \"AllowedPaths\": [\"/api/v0\"]}}" \
-  'Addresses.API "/ip4/0.0.0.0/tcp/5001"' \
-  'Addresses.Gateway "/ip4/0.0.0.0/tcp/8080"' \
+  "Addresses.API $(all_addresses 5001)" \
+  "Addresses.Gateway $(all_addresses 8080)" \
   'Gateway.NoFetch true' \
   'Discovery.MDNS.Enabled false' \
   'Swarm.DisableNatPortMap true' \

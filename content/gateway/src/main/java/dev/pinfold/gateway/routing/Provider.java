@@ -13,7 +13,6 @@ import org.jspecify.annotations.Nullable;
 
 /// A provider record in the `peer` schema.
 record Provider(String id, List<String> addresses, String protocol) {
-  private static final int ADDRESSES_MAX = 32;
 
   /// Returns the record of a peer's daemon, or null if its ID is invalid. Clients reject a whole
   /// response that has a malformed record, so one host could otherwise hide the other holders.
@@ -24,13 +23,11 @@ record Provider(String id, List<String> addresses, String protocol) {
     }
     List<String> addresses =
         peer.ipfsAddresses().stream()
-            .map(
-                address ->
-                    address.endsWith(suffix)
-                        ? address.substring(0, address.length() - suffix.length())
-                        : address)
+            .map(address ->
+                address.endsWith(suffix)
+                    ? address.substring(0, address.length() - suffix.length())
+                    : address)
             .filter(Provider::isValid)
-            .limit(ADDRESSES_MAX)
             .toList();
     return new Provider(peer.ipfsId(), addresses, "transport-bitswap");
   }
