@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -131,12 +132,26 @@ public final class S3Target implements Target {
             RequestBody.fromContentProvider(content, length, "application/octet-stream"));
     // A bucket with suspended versioning returns the ID "null".
     boolean versioned = response.versionId() != null && !response.versionId().equals("null");
-    if (versioned && !versioningReported.getAndSet(true)) {
+    if (versioned && !versioningReported.getAndSet(true) && isVersioned(name)) {
       LOG.log(
           System.Logger.Level.WARNING,
           location()
               + " has versioning enabled, so deleted objects keep using space unless a lifecycle rule"
               + " removes noncurrent versions and expired delete markers; see docs/operations/backups.md");
+    }
+  }
+
+  /// Some stores without versioning return a version ID for an upload, but not for a read.
+  private boolean isVersioned(String name) {
+    try {
+      return client
+              .headObject(head -> head.bucket(bucket.name()).key(bucket.prefix() + name))
+              .versionId()
+          != null;
+    } catch (SdkException e) {
+      LOG.log(System.Logger.Level.DEBUG, "cannot check the versioning of " + location(), e);
+      versioningReported.set(false);
+      return false;
     }
   }
 
@@ -256,11 +271,8 @@ public final class S3Target implements Target {
       try {
         List<S3Error> errors =
             client
-                .deleteObjects(
-                    delete ->
-                        delete
-                            .bucket(bucket.name())
-                            .delete(all -> all.objects(objects).quiet(true)))
+                .deleteObjects(delete ->
+                    delete.bucket(bucket.name()).delete(all -> all.objects(objects).quiet(true)))
                 .errors();
         if (!errors.isEmpty()) {
           throw new IOException(
@@ -273,13 +285,22 @@ public final class S3Target implements Target {
   }
 
   /// Converts an error and omits request ids, so that repeated failures have the same message.
-  private static IOException failed(SdkException e) {
+  private IOException failed(SdkException e) {
     if (e instanceof S3Exception refusal && refusal.awsErrorDetails() != null) {
+      Optional<String> region =
+          refusal
+              .awsErrorDetails()
+              .sdkHttpResponse()
+              .firstMatchingHeader("x-amz-bucket-region")
+              .filter(name -> !name.equals(bucket.region()));
       return new IOException(
           "the object store returned HTTP "
               + refusal.statusCode()
               + ": "
-              + Objects.requireNonNullElse(refusal.awsErrorDetails().errorMessage(), "no message"),
+              + Objects.requireNonNullElse(refusal.awsErrorDetails().errorMessage(), "no message")
+              + region
+                  .map(name -> "; set s3.region to the region of the bucket, " + name)
+                  .orElse(""),
           e);
     }
     return new IOException(e.rawMessage(), e);
