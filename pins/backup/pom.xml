@@ -31,5 +31,11 @@
       <groupId>dev.pinfold</groupId>
       <artifactId>pinfold-shards</artifactId>
     </dependency>
+    <dependency>
+      <groupId>dev.pinfold</groupId>
+      <artifactId>pinfold-pins-testkit</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 </project>

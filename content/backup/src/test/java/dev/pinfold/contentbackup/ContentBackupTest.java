@@ -156,6 +156,7 @@ class ContentBackupTest {
                 new Coverage(Set.of("scratch")),
                 Duration.ofDays(1),
                 0,
+                Duration.ZERO,
                 1 << 20,
                 directory,
                 new MemoryPool(1 << 26),

@@ -4,8 +4,10 @@ import dev.pinfold.backup.Archive;
 import dev.pinfold.backup.Archiver;
 import dev.pinfold.backup.Restoration;
 import dev.pinfold.backup.Verification;
+import dev.pinfold.base.Interval;
 import dev.pinfold.documents.Database;
 import dev.pinfold.documents.storage.Fingerprint;
+import dev.pinfold.pins.records.RoutineWrites;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -14,11 +16,13 @@ import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// Archives the files and the journal of a database on this server.
+/// Archives the files and the journal of a database on this server. Object stores bill each upload,
+/// so [RoutineWrites] alone cause one only every [#ROUTINE_INTERVAL].
 public final class DatabaseArchiving implements Archiving {
 
   private static final Duration PATIENCE = Duration.ofMinutes(1);
   private static final Duration LOOK = Duration.ofMillis(50);
+  private static final Duration ROUTINE_INTERVAL = Duration.ofMinutes(15);
 
   private final BackupSchedule config;
   private final Database database;
@@ -27,6 +31,12 @@ public final class DatabaseArchiving implements Archiving {
   private final BooleanSupplier mayWrite;
   private final Runnable archived;
   private final Clock clock;
+
+  /// Due when routine writes have to be archived.
+  private final Interval routineUploads;
+
+  /// The sequence number less the routine commits, before the last upload.
+  private long significantArchived;
 
   /// @param scratch a dedicated directory on the database's file system
   /// @param mayWrite whether this server may become the archive's writer now; throws if it must not
@@ -46,6 +56,7 @@ public final class DatabaseArchiving implements Archiving {
     this.mayWrite = mayWrite;
     this.archived = archived;
     this.clock = clock;
+    this.routineUploads = new Interval(clock, ROUTINE_INTERVAL);
     this.archiver =
         new Archiver(
             database,
@@ -59,7 +70,17 @@ public final class DatabaseArchiving implements Archiving {
     if (archiver.progress() == null && !mayWrite.getAsBoolean()) {
       return false;
     }
-    archiver.step();
+    // In this order, a concurrent routine commit causes another upload instead of hiding a change.
+    long sequence = database.sequence();
+    long routine = database.counter(RoutineWrites.COUNTER);
+    if (routine == 0
+        || sequence - routine != significantArchived
+        || routineUploads.isDue()
+        || !archiver.keepTerm()) {
+      archiver.step();
+      significantArchived = sequence - routine;
+      routineUploads.restart();
+    }
     if (archiver.progress() != null) {
       archived.run();
     }
@@ -69,13 +90,19 @@ public final class DatabaseArchiving implements Archiving {
   @Override
   public void finish() {
     try (archiver) {
+      routineUploads.expire();
       step();
     }
   }
 
   @Override
   public boolean base() throws IOException {
-    return archiver.base();
+    boolean taken = archiver.base();
+    if (taken) {
+      // The journal continues the base backup without a gap.
+      routineUploads.expire();
+    }
+    return taken;
   }
 
   @Override
@@ -102,6 +129,7 @@ public final class DatabaseArchiving implements Archiving {
       if (progress != null && progress.base() != null && progress.entry() >= entry) {
         return;
       }
+      routineUploads.expire();
       Thread.sleep(LOOK);
     }
     throw BackupVerifier.notReady(timeoutReason);

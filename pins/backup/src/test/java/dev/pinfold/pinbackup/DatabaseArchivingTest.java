@@ -10,10 +10,15 @@ import dev.pinfold.backup.Verification;
 import dev.pinfold.backup.targets.DirectoryTarget;
 import dev.pinfold.documents.Database;
 import dev.pinfold.documents.DatabaseOptions;
+import dev.pinfold.pins.Registry;
+import dev.pinfold.pins.documents.DocumentRegistry;
+import dev.pinfold.pins.records.RoutineWrites;
+import dev.pinfold.pins.testkit.SettableClock;
 import dev.pinfold.volumes.spec.Grid;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,9 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 class DatabaseArchivingTest {
   @TempDir Path directory;
 
-  @Test
-  void verify_writeBeforeTheFirstBaseBackup_comparesALaterState() throws Exception {
-    Path target = directory.resolve("archive");
+  private Archiving archiving(Database database, Archive archive, Clock clock) {
     Duration hour = Duration.ofHours(1);
     BackupSchedule config =
         new BackupSchedule(
@@ -32,21 +35,57 @@ class DatabaseArchivingTest {
             new Pruning.Policy(hour, Grid.parse("7x1d")),
             hour,
             directory,
-            hour,
+            Duration.ofSeconds(30),
             false);
+    return new DatabaseArchiving(
+        config,
+        database,
+        archive,
+        "test",
+        directory.resolve("scratch"),
+        () -> true,
+        () -> {},
+        clock);
+  }
+
+  @Test
+  void step_onlyRoutineWrites_uploadsRarelyAndDelaysNoChange() throws Exception {
+    SettableClock clock = new SettableClock(Instant.now());
     try (Database database =
             Database.open(directory.resolve("database"), DatabaseOptions.DEFAULT, 1 << 30);
-        Archive archive = new Archive(new DirectoryTarget(target), null)) {
-      Archiving archiving =
-          new DatabaseArchiving(
-              config,
-              database,
-              archive,
-              "test",
-              directory.resolve("scratch"),
-              () -> true,
-              () -> {},
-              Clock.systemUTC());
+        Archive archive = new Archive(new DirectoryTarget(directory.resolve("archive")), null)) {
+      Archiving archiving = archiving(database, archive, clock);
+      Registry registry = new DocumentRegistry(database);
+      byte[] record = "{}".getBytes(UTF_8);
+      for (int seconds = 0; seconds < 3_600; seconds += 5) {
+        RoutineWrites.run(() -> registry.put("peers", "a", record));
+        archiving.step();
+        clock.advance(Duration.ofSeconds(5));
+      }
+      // At Amazon S3's prices, 60 writes or listings and 300 reads per hour cost $0.30 per month.
+      Archive.Traffic hour = archive.traffic();
+      assertTrue(hour.writes() + hour.lists() < 60 && hour.reads() < 300, hour::toString);
+
+      registry.put("owners", "alice", record);
+      RoutineWrites.run(() -> registry.put("peers", "a", record));
+      archiving.step();
+      assertEquals(database.sequence(), archiving.progress().commit());
+
+      assertTrue(archiving.base());
+      archiving.step();
+      RoutineWrites.run(() -> registry.put("peers", "a", record));
+      archiving.finish();
+      assertEquals(database.sequence(), archive.timeline().stretches().getLast().commit());
+    }
+  }
+
+  @Test
+  void verify_writeBeforeTheFirstBaseBackup_comparesALaterState() throws Exception {
+
+    try (Database database =
+            Database.open(directory.resolve("database"), DatabaseOptions.DEFAULT, 1 << 30);
+        Archive archive = new Archive(new DirectoryTarget(directory.resolve("archive")), null)) {
+      Archiving archiving = archiving(database, archive, Clock.systemUTC());
       archiving.step();
       database.collection("orders").put("early", "{}".getBytes(UTF_8));
       FutureTask<Verification.Passed> verification =

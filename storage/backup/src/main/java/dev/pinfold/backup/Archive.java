@@ -167,6 +167,11 @@ public final class Archive implements AutoCloseable {
         .orElse(null);
   }
 
+  /// Returns whether a small object exists, even if it is damaged. It costs less than a listing.
+  boolean exists(String name) {
+    return call(counts.reads, () -> target.get(prefix + name) != null);
+  }
+
   @Nullable String text(String name) {
     byte[] content = get(name);
     return content == null ? null : new String(content, UTF_8);

@@ -56,17 +56,14 @@ public final class ArchiveOwner {
   ///
   /// @return false if the archive is not as this writer left it, as after a change of the mount
   /// @throws ProblemException `backup_in_use`, `backup_of_another_database`,
-  /// `backup_of_another_timeline`
+  ///   `backup_of_another_timeline`
   public boolean acquire() {
-    if (lease.isFresh()) {
-      return true;
-    }
+
     try {
-      return lease.take(
-          () -> {
-            claim();
-            guard.check(lease.current());
-          });
+      return lease.keep(() -> {
+        claim();
+        guard.check(lease.current());
+      });
     } catch (ProblemException e) {
       Lease.Grant last = e.problem().kind() == Problem.Kind.UNAVAILABLE ? lease.current() : null;
       if (last == null || !last.holder().equals(holder)) {

@@ -39,7 +39,7 @@ public final class Archiver implements AutoCloseable {
   ///
   /// @param writer this machine's name, which a competing writer sees in its error
   /// @param scratch a dedicated temporary directory on the database's file system; its parent must
-  ///     exist
+  ///   exist
   /// @param baseEvery the maximum interval between base backups while the database changes
   /// @param lease how long the archive stays reserved for a writer that has disappeared
   public record Options(String writer, Path scratch, Duration baseEvery, Duration lease) {}
@@ -50,7 +50,7 @@ public final class Archiver implements AutoCloseable {
   /// @param commit the last archived commit
   /// @param time the time of that entry
   /// @param base the time of the base backup that a restore would start from, or null if none
-  ///     exists yet
+  ///   exists yet
   public record Progress(long entry, long commit, Instant time, @Nullable Instant base) {}
 
   /// A period in which this archiver holds the lease and writes segments without a gap.
@@ -99,7 +99,7 @@ public final class Archiver implements AutoCloseable {
   /// Archives everything that was committed before the call.
   ///
   /// @throws ProblemException `backup_in_use`, `backup_of_another_database`,
-  ///     `backup_of_another_timeline`, and the errors of [Archive]
+  ///   `backup_of_another_timeline`, and the errors of [Archive]
   public void step() {
     Envelope latest = Objects.requireNonNull(database.journalEnd());
     long end = latest.number();
@@ -122,15 +122,18 @@ public final class Archiver implements AutoCloseable {
     }
   }
 
+  /// Keeps the lease without archiving, and returns false if [#step] has to continue a new term.
+  public boolean keepTerm() {
+    Term before = term;
+    return before != null && leased() == before;
+  }
+
   private Term leased() {
-    if (!lease.isFresh()) {
-      lease.take(
-          () -> {
-            term = null;
-            archive.claim(database.identity());
-            guard.check(lease.current());
-          });
-    }
+    lease.keep(() -> {
+      term = null;
+      archive.claim(database.identity());
+      guard.check(lease.current());
+    });
     Term now = term;
     if (now == null) {
       closeJournal();

@@ -96,7 +96,7 @@ public final class LogicalArchiver implements AutoCloseable {
   /// Archives everything that was committed before the call.
   ///
   /// @throws ProblemException `backup_in_use`, `backup_of_another_database`,
-  ///     `backup_of_another_timeline`, and the errors of [Archive] and of the database
+  ///   `backup_of_another_timeline`, and the errors of [Archive] and of the database
   public synchronized void step() {
     if (unreadable) {
       // A node that cannot read the database leaves the lease to one that can.
@@ -122,19 +122,15 @@ public final class LogicalArchiver implements AutoCloseable {
   }
 
   private Term leased() {
-    if (!lease.isFresh()) {
-      lease.take(
-          () -> {
-            term = null;
-            archive.claim(identity());
-            guard.check(lease.current());
-            // The mark lets a cluster keep its archive if a recovery changes its identity.
-            if (database.isSharded()
-                && database.collection(ORIGIN_COLLECTION).get(ORIGIN) == null) {
-              inherit(database, archive);
-            }
-          });
-    }
+    lease.keep(() -> {
+      term = null;
+      archive.claim(identity());
+      guard.check(lease.current());
+      // The mark lets a cluster keep its archive if a recovery changes its identity.
+      if (database.isSharded() && database.collection(ORIGIN_COLLECTION).get(ORIGIN) == null) {
+        inherit(database, archive);
+      }
+    });
     Term now = term;
     if (now == null) {
       now = resume();

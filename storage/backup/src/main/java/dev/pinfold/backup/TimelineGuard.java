@@ -44,14 +44,14 @@ public final class TimelineGuard {
     String name = FOLDER + "/" + timeline;
     Lease.Grant before = seen;
     seen = null;
-    if (archive.list(FOLDER).containsKey(name)) {
+    if (archive.exists(name)) {
       throw barred();
     }
     if (current != null
         && current.holder().contains(IN_HOLDER)
         && !current.holder().endsWith(timeline)) {
       seen = current;
-      if (before != null && !before.equals(current)) {
+      if (before != null && current.supersedes(before)) {
         archive.put(name, new byte[0]);
         throw barred();
       }
@@ -76,7 +76,7 @@ public final class TimelineGuard {
   /// @return false if the timeline was not barred
   public static boolean allow(Archive archive, String timeline) {
     String name = FOLDER + "/" + timeline;
-    if (!archive.list(FOLDER).containsKey(name)) {
+    if (!archive.exists(name)) {
       return false;
     }
     archive.delete(List.of(name));

@@ -169,6 +169,60 @@ class ArchiverTest extends WithLedger {
   }
 
   @Test
+  void anIdleWriterOnlyReadsItsLease() throws Exception {
+    idle();
+    Archive.Traffic before = ledger.archive.traffic();
+    for (int i = 0; i < 30; i++) {
+      stepAfterHalfALease();
+    }
+    Archive.Traffic after = ledger.archive.traffic();
+    assertEquals(before.writes(), after.writes());
+    assertEquals(before.lists(), after.lists());
+    assertEquals(before.reads() + 30, after.reads());
+  }
+
+  @Test
+  void anIdleWriterKeepsItsLeaseAndBarsACopy() throws Exception {
+    idle();
+    ArchiveOwner copy = competitor();
+    assertProblem("backup_in_use", copy::acquire);
+    assertProblem("backup_in_use", copy::acquire);
+    stepAfterHalfALease();
+    assertProblem("backup_of_another_timeline", copy::acquire);
+    ledger.assertRestores(pieces(1));
+  }
+
+  @Test
+  void aStoppedIdleWriterBlocksItsSuccessorForOneLease() throws Exception {
+    idle();
+    ledger.pass(Ledger.LEASE.multipliedBy(5));
+    ArchiveOwner successor = competitor();
+    assertProblem("backup_in_use", successor::acquire);
+    ledger.pass(Ledger.LEASE.dividedBy(2));
+    assertProblem("backup_in_use", successor::acquire);
+    ledger.pass(Ledger.LEASE.dividedBy(2));
+    successor.acquire();
+    assertProblem("backup_in_use", ledger.archiver::step);
+  }
+
+  private void idle() throws Exception {
+    ledger.begin();
+    stepAfterHalfALease();
+    stepAfterHalfALease();
+  }
+
+  private void stepAfterHalfALease() {
+    ledger.pass(Ledger.LEASE.dividedBy(2));
+    ledger.archiver.step();
+  }
+
+  /// Returns a writer of another timeline of the same database.
+  private ArchiveOwner competitor() {
+    return new ArchiveOwner(
+        ledger.archive, ledger.database.identity(), 7, "other", Ledger.LEASE, ledger.clock);
+  }
+
+  @Test
   void theLeaseOfAClockThatWasAheadEnds() {
     new Lease(ledger.archive, "ahead", Ledger.LEASE, InstantSource.offset(ledger.clock, Ledger.DAY))
         .take(() -> {});
@@ -176,7 +230,7 @@ class ArchiverTest extends WithLedger {
     assertProblem("backup_in_use", () -> next.take(() -> {}));
     ledger.pass(Ledger.LEASE);
     next.take(() -> {});
-    assertTrue(next.isFresh());
+    assertEquals("right", next.current().holder());
   }
 
   @Test

@@ -58,6 +58,7 @@ final class ContentBackupWork {
   }
 
   /// Reads the key and starts the background work, without contacting the destination.
+  ///
   /// @param closing stops everything that was started
   static ContentBackupWork start(
       ContentBackupConfig config, Part.Context context, Closing closing) {
@@ -88,6 +89,7 @@ final class ContentBackupWork {
         new Coverage(config.excludedClasses()),
         config.keep(),
         config.verifyRate(),
+        config.verifyEvery(),
         ArchiveOptions.defaultSegmentBytes(),
         context.scratch().apply("content-backup"),
         MemoryPool.ofProcess(),

@@ -208,6 +208,12 @@ final class BackupSettings {
           "64KiB",
           "Maximum bytes per second that are read back from the destination to detect damage. 0"
               + " disables these reads.");
+  static final Setting<Duration> CONTENT_VERIFY_EVERY =
+      KEYS.define(
+          "content.verify-every",
+          ValueTypes.duration(Duration.ZERO, YEAR),
+          "30d",
+          "Minimum interval at which the whole content backup is read back.");
   static final Setting<List<String>> CONTENT_EXCLUDE_CLASSES =
       KEYS.define(
           "content.exclude-classes",

@@ -9,6 +9,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// The configuration of the content backup.
+///
 /// @param to the destination: a bucket URL or an absolute path
 /// @param bucket the destination bucket; null if the destination is a directory
 /// @param defaultCredentials whether the bucket is accessed with the AWS SDK's provider chain
@@ -16,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// @param keep the retention period of unpinned content
 /// @param backfillRate the export limit for existing pins, in bytes per second
 /// @param verifyRate the rate of re-reading, in bytes per second; 0 disables it
+/// @param verifyEvery the least time for one round of re-reading
 /// @param excludedClasses the storage classes whose content is not backed up
 public record ContentBackupConfig(
     String to,
@@ -25,6 +27,7 @@ public record ContentBackupConfig(
     Duration keep,
     long backfillRate,
     long verifyRate,
+    Duration verifyEvery,
     Set<String> excludedClasses) {
   static final String PREFIX = "backup.content.";
 
@@ -41,6 +44,7 @@ public record ContentBackupConfig(
             keep == null ? reader.get(BackupSettings.KEEP_MOMENTS) : keep,
             reader.get(BackupSettings.CONTENT_BACKFILL_RATE),
             reader.get(BackupSettings.CONTENT_VERIFY_RATE),
+            reader.get(BackupSettings.CONTENT_VERIFY_EVERY),
             readExcludedClasses(reader));
     if (!to.isEmpty()) {
       return config;

@@ -12,8 +12,9 @@ import java.util.random.RandomGenerator;
 /// @param server this server's name in the lease, which is the same after a restart
 /// @param keep the retention period of content outside the coverage
 /// @param verifyRate the bytes per second that are read back, or 0 for none
+/// @param verifyEvery the least time between the starts of two rounds of those reads
 /// @param segmentBytes the size limit for the blocks of one object; a larger block gets its own
-/// object
+///   object
 /// @param scratch a directory for temporary files, which only large DAGs need
 /// @param executor runs uploads and index writes, possibly in the calling thread
 /// @param random the source of pack ids
@@ -23,6 +24,7 @@ public record ArchiveOptions(
     Coverage coverage,
     Duration keep,
     long verifyRate,
+    Duration verifyEvery,
     int segmentBytes,
     Path scratch,
     MemoryPool memory,

@@ -85,8 +85,11 @@ final class ArchiveState {
 
     @Nullable String reviewed;
 
-    /// The last pack that was sampled.
+    /// The last pack that was sampled; empty between two rounds.
     String sampled = "";
+
+    /// When the last round of samples started.
+    long sampleStarted;
   }
 
   private record Items(List<String> items) {}

@@ -33,7 +33,7 @@ final class RangeMaintenance {
     this.range = range;
     this.lease = lease;
     this.own = state.progress(range.keys());
-    this.sampler = new Sampler(parts, range, own.sampled, verifiedBytes);
+    this.sampler = new Sampler(parts, range, own, verifiedBytes);
   }
 
   /// Does a limited amount of work, and returns whether more is due.

@@ -1,13 +1,15 @@
 package dev.pinfold.contentbackup.archive;
 
 import dev.pinfold.base.Interval;
+import dev.pinfold.pins.records.RoutineWrites;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /// Reads a range of the archive back at its share of a limited rate, pack after pack. Pack ids are
-/// random, so any stretch of a round is a random sample.
+/// random, so any stretch of a round is a random sample. A round starts at most once per
+/// [ArchiveOptions#verifyEvery], because object stores bill downloads.
 ///
 /// Not thread-safe.
 final class Sampler {
@@ -15,13 +17,14 @@ final class Sampler {
   /// The least that an object counts for the rate, because object stores also bill requests.
   private static final int OBJECT_BYTES_MIN = 64 << 10;
 
-  private static final Duration SAVE_INTERVAL = Duration.ofMinutes(1);
+  private static final Duration SAVE_INTERVAL = Duration.ofMinutes(10);
 
   private final ArchiveParts parts;
   private final PackRange range;
   private final LongAdder verifiedBytes;
   private final Interval saves;
   private String position;
+  private long roundStarted;
   private @Nullable Manifest current;
   private int nextObject;
   private boolean intact;
@@ -31,11 +34,16 @@ final class Sampler {
 
   private long refilled;
 
-  Sampler(ArchiveParts parts, PackRange range, String position, LongAdder verifiedBytes) {
+  Sampler(
+      ArchiveParts parts,
+      PackRange range,
+      ArchiveState.RangeProgress progress,
+      LongAdder verifiedBytes) {
     this.range = range;
     this.parts = parts;
     this.verifiedBytes = verifiedBytes;
-    this.position = position;
+    this.position = progress.sampled;
+    this.roundStarted = progress.sampleStarted;
     this.refilled = parts.services().clock().millis();
     this.saves = Interval.started(parts.services().clock(), SAVE_INTERVAL);
   }
@@ -59,18 +67,40 @@ final class Sampler {
   }
 
   private @Nullable Manifest nextPack() {
+    long now = parts.services().clock().millis();
+    boolean starting = position.isEmpty();
+    if (starting && Math.abs(now - roundStarted) < parts.options().verifyEvery().toMillis()) {
+      return null;
+    }
     List<ContentIndex.Pack> next = range.packs(parts.index(), position, 1);
+
     position = next.isEmpty() ? "" : next.getFirst().id();
+    if (starting && !next.isEmpty()) {
+      roundStarted = now;
+    }
+    if (next.isEmpty() ? !starting : saves.isDue()) {
+      save();
+    }
     if (next.isEmpty() || !next.getFirst().indexed()) {
       return null;
     }
-    if (saves.isDue()) {
-      parts.state().changeProgress(range.keys(), progress -> progress.sampled = position);
-      saves.restart();
-    }
+
     nextObject = 0;
     intact = true;
     return parts.index().manifest(position);
+  }
+
+  private void save() {
+    RoutineWrites.run(() ->
+        parts
+            .state()
+            .changeProgress(
+                range.keys(),
+                progress -> {
+                  progress.sampled = position;
+                  progress.sampleStarted = roundStarted;
+                }));
+    saves.restart();
   }
 
   private void check(Manifest manifest) {

@@ -10,6 +10,7 @@ import dev.pinfold.base.Disk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -32,6 +33,22 @@ class DamageTest extends SiteFixture {
     site.assertStored(A, B);
     assertEquals(List.of(), site.archive.damaged(10));
     assertEquals(0, site.archive.status().damagedPacks());
+  }
+
+  @Test
+  void sample_smallBackup_isReadOncePerIntervalAlsoAcrossRestarts() throws IOException {
+    site.backUp(A);
+    long size = Files.size(site.files(".car").getFirst());
+    long read = 0;
+    for (int second = 0; second < 4 * Site.VERIFY_EVERY.toSeconds(); second++) {
+      site.clock.advance(Duration.ofSeconds(1));
+      site.settle();
+      if (second % 10 == 9) {
+        read += site.archive.status().verifiedBytes();
+        site.restart();
+      }
+    }
+    assertEquals(4 * size, read);
   }
 
   @Test

@@ -56,6 +56,7 @@ class DividedMaintenanceTest extends SiteFixture {
               same.coverage(),
               same.keep(),
               same.verifyRate(),
+              same.verifyEvery(),
               same.segmentBytes(),
               same.scratch(),
               same.memory(),

@@ -3,8 +3,10 @@ package dev.pinfold.contentbackup.archive;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.pinfold.base.ProblemException;
 import dev.pinfold.pins.service.RestoreMark;
 import java.io.IOException;
 import java.util.Set;
@@ -94,6 +96,9 @@ class OwnershipTest extends SiteFixture {
       copy.run(LONG);
       assertFalse(copy.archive.isWritable());
       site.assertStored(A);
+      // The original was idle, so its lease ends only a minute after the first attempt.
+      assertThrows(ProblemException.class, copy.archive::takeOver);
+      copy.run(75);
       copy.archive.takeOver();
       assertTrue(copy.archive.isWritable());
     }

@@ -43,6 +43,7 @@ import org.jspecify.annotations.Nullable;
 /// directory share the target.
 final class Site implements AutoCloseable, ContentFilter {
   static final int KEEP_SECONDS = 200;
+  static final Duration VERIFY_EVERY = Duration.ofSeconds(50);
 
   final SettableClock clock = new SettableClock(Instant.parse("2026-01-01T00:00:00Z"));
   final MemoryPool memory = new MemoryPool(1 << 20);
@@ -84,6 +85,7 @@ final class Site implements AutoCloseable, ContentFilter {
             new Coverage(Set.of("excluded")),
             Duration.ofSeconds(KEEP_SECONDS),
             1 << 20,
+            VERIFY_EVERY,
             4_096,
             directory.resolve("scratch"),
             memory,

@@ -3,6 +3,7 @@ package dev.pinfold.feeds.caches;
 import dev.pinfold.base.PeriodicTask;
 import dev.pinfold.feeds.Remote;
 import dev.pinfold.pins.Registry;
+import dev.pinfold.pins.records.RoutineWrites;
 import io.lettuce.core.ScriptOutputType;
 import java.time.Clock;
 import java.time.Duration;
@@ -89,7 +90,7 @@ public final class Channel implements AutoCloseable {
       wholeNanos = System.nanoTime();
     }
     if (System.nanoTime() - signedNanos >= Roster.RENEW.toNanos()) {
-      Roster.sign(registry, self, true, clock.millis());
+      RoutineWrites.run(() -> Roster.sign(registry, self, true, clock.millis()));
       signedNanos = System.nanoTime();
     }
     Set<String> servers = new HashSet<>(Roster.in(registry).servers().keySet());
@@ -116,14 +117,13 @@ public final class Channel implements AutoCloseable {
     synchronized (this) {
       number = ++sent;
       answer =
-          link.<Long>send(
-              redis ->
-                  redis.eval(
-                      PUBLISH,
-                      ScriptOutputType.INTEGER,
-                      new String[] {prefix + "news"},
-                      Long.toString(news.now()),
-                      self + " " + number + " " + named));
+          link.<Long>send(redis ->
+              redis.eval(
+                  PUBLISH,
+                  ScriptOutputType.INTEGER,
+                  new String[] {prefix + "news"},
+                  Long.toString(news.now()),
+                  self + " " + number + " " + named));
     }
     Long time = answer.get();
     if (time == null) {

@@ -4,6 +4,7 @@ import dev.pinfold.base.Interval;
 import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.records.RecordKind;
 import dev.pinfold.pins.records.RecordTable;
+import dev.pinfold.pins.records.RoutineWrites;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -169,7 +170,8 @@ public final class Lease<R extends Lease.Held> {
   private void write(String holder) {
     R expected = seen;
     R next = renewal.next(holder, expected);
-    note(slot.update(stored -> Objects.equals(stored, expected) ? next : stored));
+    RoutineWrites.run(
+        () -> note(slot.update(stored -> Objects.equals(stored, expected) ? next : stored)));
     renewals.restart();
   }
 }

@@ -9,6 +9,7 @@ import dev.pinfold.base.SteadyClock.Reading;
 import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.records.RecordKind;
 import dev.pinfold.pins.records.RecordTable;
+import dev.pinfold.pins.records.RoutineWrites;
 import java.lang.System.Logger;
 import java.time.Clock;
 import java.time.Duration;
@@ -205,7 +206,7 @@ public final class ConfirmedClock {
     if (now == null) {
       saveSetback();
     } else if (elapsed.compareTo(saveDue) >= 0) {
-      save(snapshot(now));
+      RoutineWrites.run(() -> save(snapshot(now)));
       saveDue = elapsed.plus(SAVE_INTERVAL);
     }
     return false;
@@ -291,10 +292,8 @@ public final class ConfirmedClock {
   /// Returns whether at least half of the other clocks are far from this server's.
   private boolean isContradicted(Reading now) {
     long far =
-        count(
-            other ->
-                Duration.between(other.projectTo(now), now.time()).abs().compareTo(CONTRADICTION)
-                    > 0);
+        count(other ->
+            Duration.between(other.projectTo(now), now.time()).abs().compareTo(CONTRADICTION) > 0);
     return far > 0 && 2 * far >= witnesses.size();
   }
 

@@ -33,6 +33,7 @@ import dev.pinfold.pins.reconcile.FleetState;
 import dev.pinfold.pins.reconcile.RepairLimits;
 import dev.pinfold.pins.records.RecordKind;
 import dev.pinfold.pins.records.RecordTable;
+import dev.pinfold.pins.records.RoutineWrites;
 import dev.pinfold.pins.space.FleetSpace;
 import java.time.Clock;
 import java.time.Duration;
@@ -451,10 +452,13 @@ public final class Peers {
     if (!same || last == null || Duration.between(last, now).abs().compareTo(keepEvery()) > 0) {
       // If the write fails, the next heartbeat repeats it.
       kept.remove(peer.id());
-      PeerRecord.TABLE.put(
-          registry,
-          peer.id(),
-          PeerRecord.of(peer, state, downSince(peer), report.disk(), report.pool()));
+      PeerRecord record = PeerRecord.of(peer, state, downSince(peer), report.disk(), report.pool());
+      Runnable write = () -> PeerRecord.TABLE.put(registry, peer.id(), record);
+      if (routine && last != null) {
+        RoutineWrites.run(write);
+      } else {
+        write.run();
+      }
       rejectIfRemoved(peer.id(), report.session());
       kept.put(peer.id(), now);
     }

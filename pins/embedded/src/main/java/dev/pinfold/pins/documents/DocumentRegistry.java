@@ -13,6 +13,7 @@ import dev.pinfold.documents.transaction.Engine;
 import dev.pinfold.documents.value.OrderedKey;
 import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.records.RecordKind;
+import dev.pinfold.pins.records.RoutineWrites;
 import java.lang.System.Logger;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -55,7 +56,11 @@ public final class DocumentRegistry implements Registry {
 
   @Override
   public void put(String kind, String id, byte[] json) {
-    database.collection(kind).put(id, json);
+    if (RoutineWrites.isActive()) {
+      update(kind, id, _ -> json);
+    } else {
+      database.collection(kind).put(id, json);
+    }
   }
 
   @Override
@@ -68,6 +73,9 @@ public final class DocumentRegistry implements Registry {
             transaction.delete(kind, id);
           } else {
             transaction.put(kind, id, changed);
+            if (RoutineWrites.isActive()) {
+              transaction.add(RoutineWrites.COUNTER, 1);
+            }
           }
           return changed;
         });

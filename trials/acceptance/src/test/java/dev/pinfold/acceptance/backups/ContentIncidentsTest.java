@@ -48,6 +48,7 @@ class ContentIncidentsTest {
             "backup.to: archive",
             "backup.content.to: share/cars",
             "backup.content.verify-rate: 1MiB",
+            "backup.content.verify-every: 1s",
             "backup.content.exclude-classes: [scratch]",
             "classes: {scratch: {}}",
             "denylist.files: [own.deny]");

@@ -85,6 +85,7 @@ final class ContentBackups {
                 new Coverage(Set.of()),
                 world.settings.contentKept(),
                 1 << 10,
+                Duration.ZERO,
                 SEGMENT_BYTES,
                 Path.of(System.getProperty("java.io.tmpdir")),
                 new MemoryPool(1 << 28),
@@ -164,11 +165,10 @@ final class ContentBackups {
     world.servers.call(services -> services.work().restoreMark().declareReplacement());
     target.abandonShare();
     promised.clear();
-    world.servers.call(
-        _ -> {
-          archive.startNew();
-          return true;
-        });
+    world.servers.call(_ -> {
+      archive.startNew();
+      return true;
+    });
     doubtfulUntil = 0;
   }
 
