@@ -222,6 +222,8 @@ final class CqlRegistry implements Registry {
     try {
       boolean switched = layout.formerBuckets() == 0 || log.hasSwitched();
       Found before = find(kind, id, cql::one);
+      // A stalled coordinator can still apply these attempts, until another one changes the record.
+      Map<ByteBuffer, byte[]> undecided = new HashMap<>();
       for (int i = 0; i < TRIES_MAX; i++) {
         byte[] json = with.apply(before == null ? null : before.bytes());
         if (json == null && before == null) {
@@ -247,7 +249,6 @@ final class CqlRegistry implements Registry {
           if (decision instanceof Decision.Applied) {
             return json;
           }
-          // Settles changes in progress, so that a change not seen here is never applied.
           Found now = Found.of(place, cql.serial(read(place)));
           if (decision instanceof Decision.Unknown(Problem problem)) {
             if (json == null ? isGone(before, now) : now != null && now.has(mark)) {
@@ -256,8 +257,16 @@ final class CqlRegistry implements Registry {
             if (!isUntouched(before, now)) {
               throw new ProblemException(problem);
             }
+            if (json != null) {
+              undecided.put(mark, json);
+            }
           }
           log.abort(entry);
+          for (Map.Entry<ByteBuffer, byte[]> attempt : undecided.entrySet()) {
+            if (now != null && now.has(attempt.getKey())) {
+              return attempt.getValue();
+            }
+          }
           before = now == null && layout.formerBuckets() > 0 ? find(kind, id, cql::one) : now;
         } finally {
           log.settle(number);

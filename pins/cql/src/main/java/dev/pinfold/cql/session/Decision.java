@@ -14,10 +14,11 @@ public sealed interface Decision {
   /// Not applied, as its condition did not hold.
   ///
   /// @param found the existing row, as far as the engine returns it: read columns by name, and only
-  ///     present ones
+  ///   present ones
   record Refused(@Nullable Row found) implements Decision {}
 
-  /// Possibly applied, now or later. A successful serial read of the partition resolves it.
+  /// Possibly applied, now or later. A serial read shows whether it has been applied, but only a
+  /// competing conditional write rules it out.
   record Unknown(Problem problem) implements Decision {}
 
   /// Returns whether it was applied.

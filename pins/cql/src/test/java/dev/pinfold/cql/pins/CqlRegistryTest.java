@@ -1,11 +1,16 @@
 package dev.pinfold.cql.pins;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.datastax.oss.driver.api.core.cql.BoundStatement;
 import com.datastax.oss.driver.api.core.cql.Row;
+import dev.pinfold.base.Problem;
 import dev.pinfold.cql.Emptying;
 import dev.pinfold.cql.SharedKeyspace;
 import dev.pinfold.cql.session.Cql;
+import dev.pinfold.cql.session.Decision;
 import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.rules.PinRules;
 import dev.pinfold.pins.rules.RetryPolicy;
@@ -17,7 +22,9 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -105,6 +112,49 @@ class CqlRegistryTest extends RegistryContract {
 
       assertEquals(10, other.registry().list("server", "r2", "", 1_000).size());
       assertEquals(10, rows.get());
+    }
+  }
+
+  @Test
+  void update_timedOutAttemptIsAppliedAfterTheSerialRead_changesTheRecordOnce() {
+    store.registry().put("server", "count", new byte[] {'1'});
+    Thread caller = Thread.currentThread();
+    AtomicBoolean armed = new AtomicBoolean();
+    AtomicReference<BoundStatement> delayed = new AtomicReference<>();
+    Cql stalling =
+        (Cql)
+            Proxy.newProxyInstance(
+                Cql.class.getClassLoader(),
+                new Class<?>[] {Cql.class},
+                (_, method, arguments) -> {
+                  if (Thread.currentThread().equals(caller)
+                      && method.getName().equals("decide")
+                      && arguments[0] instanceof BoundStatement statement
+                      && statement
+                          .getPreparedStatement()
+                          .getQuery()
+                          .startsWith("UPDATE registry")) {
+                    if (armed.getAndSet(false)) {
+                      delayed.set(statement);
+                      return new Decision.Unknown(
+                          Problem.of(Problem.Kind.UNAVAILABLE, "store_timeout", "timed out"));
+                    }
+                    if (delayed.get() != null) {
+                      assertTrue(cql.decide(delayed.getAndSet(null)).orThrow());
+                    }
+                  }
+                  return method.invoke(cql, arguments);
+                });
+    try (CqlPinStore other =
+        CqlPinStore.open(stalling, new PinRules(RetryPolicy.DEFAULT), Clock.systemUTC(), "other")) {
+      armed.set(true);
+
+      byte[] result =
+          other.registry().update("server", "count", old -> new byte[] {(byte) (old[0] + 1)});
+
+      assertFalse(armed.get());
+      assertEquals('2', result[0]);
+      assertEquals('2', store.registry().get("server", "count")[0]);
     }
   }
 

@@ -112,7 +112,7 @@ class DriverCqlInTroubleTest {
   }
 
   @Test
-  void aDecisionThatNobodyAnswersIsUnknownAndASerialReadTellsLater()
+  void aDecisionThatNobodyAnswersIsUnknownAndACompetingOneMakesItFinal()
       throws IOException, InterruptedException {
     try (DriverCql cql =
         open(
@@ -128,9 +128,10 @@ class DriverCqlInTroubleTest {
       RING.heal();
       Row row = cql.serial(get);
       Decision again = cql.decide(make.bind(4, 1, "b"));
-      // Whether it was applied is open; that what the serial read told stays so is not.
+      // The coordinator can still apply the first statement after the serial read.
+      assertTrue(row == null || again instanceof Decision.Refused, again::toString);
       assertEquals(
-          row != null, again instanceof Decision.Refused, "found " + row + ", then " + again);
+          again instanceof Decision.Refused ? "a" : "b", cql.serial(get).getString("name"));
     }
   }
 
