@@ -7,7 +7,7 @@
 
 readonly REPORTS=${root:?}/target/test-reports
 readonly CHECKED_SCRIPTS=(dev .ci/run etc/{check,suites,native-libraries,find-tools,find-kubo,find-test-programs}.sh etc/locks/update-conda
-  etc/compose/setup.sh etc/helm/pinfold/files/start-kubo.sh trials/acceptance/src/test/sh/{build-images,store-file}.sh)
+  etc/compose/setup.sh etc/helm/pinfold/files/start-kubo.sh trials/acceptance/src/test/sh/{build-images,store-file,systemctl}.sh)
 
 # All files of this commit have passed Error Prone. Replace it with a later commit on which ./dev lint has passed.
 readonly LINT_BASELINE=6936f156

@@ -39,18 +39,15 @@ final class Machine implements AutoCloseable {
   /// @param packages a folder that is `/srv/packages` there
   /// @param shared absolute paths of directories that both machines can write
   static Machine begin(Path packages, Path... shared) throws IOException {
+    return begin(List.of(), packages, shared);
+  }
+
+  /// @param namespaces the options of `unshare` for further namespaces
+  static Machine begin(List<String> namespaces, Path packages, Path... shared) throws IOException {
     ProcessBuilder builder =
-        new ProcessBuilder(
-            "unshare",
-            "--mount",
-            "--pid",
-            "--fork",
-            "--kill-child",
-            "bash",
-            "-ec",
-            BEGIN,
-            "machine",
-            packages.toString());
+        new ProcessBuilder("unshare", "--mount", "--pid", "--fork", "--kill-child");
+    builder.command().addAll(namespaces);
+    builder.command().addAll(List.of("bash", "-ec", BEGIN, "machine", packages.toString()));
     for (Path directory : shared) {
       builder.command().add(directory.toString());
     }
@@ -59,18 +56,24 @@ final class Machine implements AutoCloseable {
     return new Machine(process);
   }
 
+  /// Returns the id of the machine's first process, as this machine knows it.
+  long pid() {
+    return outside.children().findFirst().orElseThrow().pid();
+  }
+
   /// Runs a script of bash to its end; what it leaves in the background goes on.
   ///
   /// @return what it printed
   String run(String script) throws IOException, InterruptedException {
-    String first =
-        outside.children().map(ProcessHandle::pid).findFirst().map(String::valueOf).orElseThrow();
+
     return Made.run(
         new ProcessBuilder(
             List.of(
                 "nsenter",
                 "--target",
-                first,
+                Long.toString(pid()),
+                "--net",
+                "--uts",
                 "--mount",
                 "--pid",
                 "--root",
