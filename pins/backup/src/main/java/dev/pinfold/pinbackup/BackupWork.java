@@ -17,9 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Runs the backup of pins or of documents on four background threads. One archives the journal,
-/// one creates base
-/// backups and prunes, one verifies, and one monitors the others without ever waiting for the
-/// archive. An archive failure raises an alert and never affects requests.
+/// one creates base backups and prunes, one verifies, and one monitors the others without ever
+/// waiting for the archive. An archive failure raises an alert and never affects requests.
 /// Thread-safe.
 public final class BackupWork implements RunningBackup {
 
@@ -52,6 +51,10 @@ public final class BackupWork implements RunningBackup {
 
   private volatile @Nullable String pruningFailure;
   private boolean pruningPostponed;
+
+  /// Whether a restore or a base backup has prevented the last pruning.
+  private boolean pruningHeld;
+
   private long nextUpkeep = System.nanoTime();
   private final Backoff upkeepRetries = new Backoff(SECOND, RETRY_MAX);
   private final AlertLog log;
@@ -104,12 +107,11 @@ public final class BackupWork implements RunningBackup {
     }
     if (archiver.progress() != null && System.nanoTime() - nextUpkeep >= 0) {
       pruningFailure = BackupTask.attempt(this::upkeep);
-      if (pruningFailure == null) {
+      boolean done = pruningFailure == null && !pruningHeld;
+      if (done) {
         upkeepRetries.reset();
       }
-      nextUpkeep =
-          System.nanoTime()
-              + (pruningFailure == null ? UPKEEP_EVERY : upkeepRetries.next()).toNanos();
+      nextUpkeep = System.nanoTime() + (done ? UPKEEP_EVERY : upkeepRetries.next()).toNanos();
     }
     if (journal.failure() == null && archiver.base()) {
       LOG.atInfo().addKeyValue("to", archive.location()).log("base backup completed");
@@ -119,12 +121,14 @@ public final class BackupWork implements RunningBackup {
 
   private void upkeep() {
     archiver.survey();
+    pruningHeld = false;
     pruningPostponed = !confirmed.isConfirmed();
     if (pruningPostponed) {
       return;
     }
     Pruning pruning = new Pruning(archive, config.keep(), clock);
-    if (!pruning.isHeld()) {
+    pruningHeld = pruning.isHeld();
+    if (!pruningHeld) {
       if (pruning.objects() > 0) {
         LOG.atInfo()
             .addKeyValue(
