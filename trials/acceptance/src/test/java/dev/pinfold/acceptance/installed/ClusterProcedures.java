@@ -80,7 +80,10 @@ final class ClusterProcedures {
     }
     members.firstEntry().getValue().run("install -d -o pinfold /mnt/backup/pinfold");
     startAll(serviceRecipe());
-    operator.startAgent(admin, "https://10.0.0.1:9096,https://10.0.0.2:9096,https://10.0.0.3:9096");
+    operator.startAgent(
+        admin,
+        Operator.installation(),
+        "--ca /etc/pinfold/authority.pem --server https://10.0.0.1:9096,https://10.0.0.2:9096,https://10.0.0.3:9096");
     addOrder();
     check();
   }

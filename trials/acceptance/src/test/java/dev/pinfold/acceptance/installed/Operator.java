@@ -5,10 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.pinfold.acceptance.fixtures.Await;
+import dev.pinfold.acceptance.fixtures.Folders;
 import dev.pinfold.acceptance.fixtures.Guide;
 import dev.pinfold.acceptance.installed.DebianSite.Host;
 import dev.pinfold.systems.Kubo;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -25,7 +27,12 @@ final class Operator {
   }
 
   static Guide installation() throws IOException {
-    return new Guide("docs/getting-started/installation.md", "Debian and Ubuntu");
+    return installation(Folders.repository());
+  }
+
+  static Guide installation(Path checkout) throws IOException {
+    return new Guide(
+        checkout.resolve("docs/getting-started/installation.md").toString(), "Debian and Ubuntu");
   }
 
   static Guide upgrading(String heading) throws IOException {
@@ -49,13 +56,14 @@ final class Operator {
         "the other version is installed");
   }
 
-  /// Follows the installation of an agent. `join.token` and `authority.pem` must be on the host.
-  void startAgent(Host host, String servers) throws Exception {
-    Guide guide = installation();
+  /// Follows the installation of an agent. The files that it names must be on the host.
+  ///
+  /// @param guide the section of a manual on Debian
+  void startAgent(Host host, Guide guide, String options) throws Exception {
     guide.next("pinfold init");
     String edit =
-        "editor() { sed -i 's|^#\\(AGENT_OPTIONS=--server\\) [^ ]*|\\1 %s --ipfs %s|' $1; }\n"
-            .formatted(servers, daemon.api());
+        "editor() { echo 'AGENT_OPTIONS=%s --ipfs %s --join-token-file /etc/pinfold/join.token' >>$1; }\n"
+            .formatted(options, daemon.api());
     // The condition "unless pinfold is installed" is a comment there.
     String skip = host.run("command -v pinfold || true").isEmpty() ? "" : "apt() { :; }\n";
     host.run(edit + skip + guide.next("pinfold-agent"));

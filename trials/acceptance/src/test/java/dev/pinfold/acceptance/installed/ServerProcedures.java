@@ -16,6 +16,10 @@ import java.util.List;
 final class ServerProcedures {
   private static final String RESTORE = "docs/operations/restore.md";
 
+  /// The upgrade notes require TLS or these keys.
+  private static final String ALLOW_PLAINTEXT =
+      "printf '%s.plaintext: true\\n' cluster pinning admin >>" + Operator.CONFIG;
+
   private final Operator operator;
   private final Host server;
   private final Host storage;
@@ -57,10 +61,14 @@ final class ServerProcedures {
             .lines()
             .findFirst()
             .orElseThrow());
-    server.run("cp join.token /etc/pinfold/authority.pem $SITE");
+    server.run("cp join.token $SITE");
     storage.download(true);
-    storage.run("cp $SITE/join.token $SITE/authority.pem .");
-    operator.startAgent(storage, "https://10.0.0.1:9096");
+    storage.run("cp $SITE/join.token .");
+    // The last release has no TLS by default, so its own manual applies.
+    operator.startAgent(
+        storage,
+        Operator.installation(ReleasedBuild.R_9653F685.packages().resolve("../..")),
+        "--server http://10.0.0.1:9096");
     operator.check(server);
   }
 
@@ -70,6 +78,7 @@ final class ServerProcedures {
             .replace("BACKUP", "/var/backups/pinfold")
             .replaceAll("(?m)^pinfold zfs .*", ""));
     Operator.install(server, false);
+    server.run(ALLOW_PLAINTEXT);
     Operator.checkFiles(server);
     String check = filled(upgrading("Verify the upgrade").inline("db check"));
     for (String command : List.of(check, check.replace("/pins", "/documents"))) {
@@ -86,6 +95,7 @@ final class ServerProcedures {
     storage.run("systemctl stop pinfold-agent");
     server.run("systemctl stop pinfold");
     Operator.install(server, true);
+    server.run("sed -i /^[a-z]*.plaintext:/d " + Operator.CONFIG);
     Operator.assertRejectsStore(server);
     server.run("mkdir /var/backups/upgraded; mv /var/lib/pinfold/* /var/backups/upgraded");
     server.run(filled(guide.inline("pinfold restore")).replace("TIME", time.toString()));
@@ -96,8 +106,10 @@ final class ServerProcedures {
   }
 
   private void upgradeWhileRunning() throws Exception {
+    server.run(ALLOW_PLAINTEXT);
     Operator.install(server, false);
     storage.download(false);
+    storage.run("echo PINFOLD_PLAINTEXT=true >>/etc/default/pinfold-agent");
     storage.run("apt install ./pinfold-agent_VERSION_amd64.deb");
     operator.check(server);
     Operator.checkFiles(server);
