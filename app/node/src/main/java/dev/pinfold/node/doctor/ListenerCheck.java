@@ -1,7 +1,6 @@
 package dev.pinfold.node.doctor;
 
 import dev.pinfold.node.config.Endpoint;
-import dev.pinfold.node.config.LoopbackNames;
 import dev.pinfold.node.config.NodeConfig;
 import java.io.IOException;
 import java.net.BindException;

@@ -14,7 +14,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.SortedSet;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -124,7 +124,7 @@ final class ServiceUserCheck {
   /// Searches the entries of the data directory, and the backup, for files that another user has
   /// left. The server also has to link its files, which requires the permission to write them.
   private List<String> unusable(NodeConfig config) throws IOException {
-    SortedSet<Path> trees = new TreeSet<>();
+    Set<Path> trees = new TreeSet<>();
     if (config.backup() != null && config.backup().bucket() == null) {
       trees.add(Path.of(config.backup().to()));
     }

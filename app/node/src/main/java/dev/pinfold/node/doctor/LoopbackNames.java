@@ -1,5 +1,7 @@
-package dev.pinfold.node.config;
+package dev.pinfold.node.doctor;
 
+import dev.pinfold.node.config.Endpoint;
+import dev.pinfold.node.config.NodeConfig;
 import dev.pinfold.node.config.value.ListenAddress;
 import java.util.List;
 import java.util.function.Function;
