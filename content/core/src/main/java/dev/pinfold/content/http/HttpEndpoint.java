@@ -1,5 +1,6 @@
 package dev.pinfold.content.http;
 
+import dev.pinfold.base.tls.TlsFailure;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.ConnectException;
@@ -21,6 +22,7 @@ import java.util.HashSet;
 import java.util.Set;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
@@ -155,6 +157,18 @@ public final class HttpEndpoint implements AutoCloseable {
   }
 
   private Connection connect(Deadline call) throws IOException {
+    try {
+      return connectOnce(call);
+    } catch (SSLException e) {
+      // A JVM's first handshake on a busy machine can outlast the server's timeout.
+      if (TlsFailure.of(e) != TlsFailure.OTHER) {
+        throw e;
+      }
+      return connectOnce(call);
+    }
+  }
+
+  private Connection connectOnce(Deadline call) throws IOException {
     SocketAddress address = address();
     // A short timeout of the whole call also bounds the time to connect.
     Duration timeout = call.boundedBy(connectTimeout);

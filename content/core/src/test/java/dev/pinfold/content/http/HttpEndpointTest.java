@@ -28,6 +28,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import javax.net.ssl.SSLException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -64,20 +66,41 @@ class HttpEndpointTest {
     listening.close();
   }
 
+  @Test
+  void connect_serverClosesTheHandshake_connectsOnceMore() throws Exception {
+    AtomicInteger attempts = new AtomicInteger();
+    Thread.startVirtualThread(() -> {
+      while (!listening.isClosed()) {
+        try (Socket socket = listening.accept()) {
+          attempts.incrementAndGet();
+          socket.shutdownOutput();
+          socket.getInputStream().transferTo(OutputStream.nullOutputStream());
+        } catch (IOException e) {
+          System.out.println("a connection or the listener has ended: " + e);
+        }
+      }
+    });
+    try (HttpEndpoint secure =
+        new HttpEndpoint(
+            URI.create("https://127.0.0.1:" + listening.getLocalPort()), CONNECT, null)) {
+      assertThrows(SSLException.class, secure::connect);
+    }
+    assertEquals(2, attempts.get());
+  }
+
   /// Serves one connection per script. The future completes once all are closed.
   private CompletableFuture<Boolean> serve(Script... scripts) {
     CompletableFuture<Boolean> done = new CompletableFuture<>();
-    Thread.startVirtualThread(
-        () -> {
-          for (Script script : scripts) {
-            try (Socket socket = listening.accept()) {
-              script.run(reader(socket.getInputStream()), socket.getOutputStream());
-            } catch (IOException | RuntimeException | AssertionError e) {
-              done.completeExceptionally(e);
-            }
-          }
-          done.complete(true);
-        });
+    Thread.startVirtualThread(() -> {
+      for (Script script : scripts) {
+        try (Socket socket = listening.accept()) {
+          script.run(reader(socket.getInputStream()), socket.getOutputStream());
+        } catch (IOException | RuntimeException | AssertionError e) {
+          done.completeExceptionally(e);
+        }
+      }
+      done.complete(true);
+    });
     return done;
   }
 
@@ -126,16 +149,15 @@ class HttpEndpointTest {
   @SuppressWarnings("try") // Closes the body early on purpose.
   void eachLineIsAnsweredBeforeTheNextIsSent() throws IOException {
     CompletableFuture<Boolean> server =
-        serve(
-            (in, out) -> {
-              answering(CHUNKED).run(in, out);
-              while (Integer.parseInt(in.readLine(), 16) > 0) {
-                String text = "got " + in.readLine() + "\n";
-                write(out, Integer.toHexString(text.length()) + ";x=y\r\n" + text + "\r\n");
-                assertEquals("", in.readLine());
-              }
-              write(out, "0\r\nX-Trailer: 1\r\n\r\n");
-            });
+        serve((in, out) -> {
+          answering(CHUNKED).run(in, out);
+          while (Integer.parseInt(in.readLine(), 16) > 0) {
+            String text = "got " + in.readLine() + "\n";
+            write(out, Integer.toHexString(text.length()) + ";x=y\r\n" + text + "\r\n");
+            assertEquals("", in.readLine());
+          }
+          write(out, "0\r\nX-Trailer: 1\r\n\r\n");
+        });
     try (PipedOutputStream body = new PipedOutputStream();
         BufferedReader answer =
             reader(endpoint.send(POST.body(new PipedInputStream(body), -1), Deadline.NONE))) {
