@@ -26,6 +26,7 @@ public final class ContentAlerts {
   private ContentAlerts() {}
 
   /// Returns the messages of the firing alerts, by name.
+  ///
   /// @param failure the last failure of the background work, or null
   public static Map<String, String> of(
       ArchiveStatus archive, ContentBackup.Backlog backlog, Instant now, @Nullable String failure) {
@@ -47,7 +48,8 @@ public final class ContentAlerts {
     putCount(
         alerts,
         NO_EXPORTER,
-        backlog.withoutExporter(),
+        // Until the index is ready, pins that are backed up seem to wait.
+        archive.ready() ? backlog.withoutExporter() : 0,
         "pins that are not backed up, because no live holder has an agent that can export");
     putCount(
         alerts,
