@@ -20,9 +20,9 @@ import org.jspecify.annotations.Nullable;
 /// at its end time. Because the holder's clock may be ahead, it also expires when it has been
 /// observed without renewal for its full length.
 ///
-/// Object stores bill a renewal as 25 reads, so an idle writer gets a *standing* grant, which is
-/// much longer, and only reads it as often as it would renew. A competitor shortens that grant to
-/// the normal length. A running holder then renews it in time, and a stopped one loses it.
+/// Amazon S3 bills a renewal as 25 reads, so an idle writer gets a *standing* grant, which is much
+/// longer, and only reads it as often as it would renew. A competitor shortens that grant to the
+/// normal length. A running holder then renews it in time, and a stopped one loses it.
 ///
 /// Not thread-safe.
 public final class Lease {
