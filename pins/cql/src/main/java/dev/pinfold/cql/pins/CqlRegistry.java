@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Each record stores a unique *mark* for each of its recent changes, newest first. Writes are
 /// conditional on the marks, which also let a writer determine after a timeout whether its change
-/// was applied.
+/// was applied. The [RecordFence] makes that answer final.
 ///
 /// Lists are sorted by the code points of the ids. Background tasks poll many lists, so pages are
 /// cached. One read of the [RegistryLog] shows whether a cached list is still exact.
@@ -94,6 +94,7 @@ final class CqlRegistry implements Registry {
           .build();
   private final PreparedStatement get;
   private final RecordReader reader;
+  private final RecordFence fence;
   private final PreparedStatement insert;
   private final PreparedStatement change;
   private final PreparedStatement delete;
@@ -109,6 +110,7 @@ final class CqlRegistry implements Registry {
     this.cql = cql;
     this.get = cql.prepare(GET);
     this.reader = new RecordReader(cql);
+    this.fence = new RecordFence(cql);
     this.insert = cql.prepare(INSERT);
     this.change = cql.prepare(CHANGE);
     this.delete = cql.prepare(DELETE);
@@ -222,8 +224,6 @@ final class CqlRegistry implements Registry {
     try {
       boolean switched = layout.formerBuckets() == 0 || log.hasSwitched();
       Found before = find(kind, id, cql::one);
-      // A stalled coordinator can still apply these attempts, until another one changes the record.
-      Map<ByteBuffer, byte[]> undecided = new HashMap<>();
       for (int i = 0; i < TRIES_MAX; i++) {
         byte[] json = with.apply(before == null ? null : before.bytes());
         if (json == null && before == null) {
@@ -245,9 +245,13 @@ final class CqlRegistry implements Registry {
           RegistryLog.Entry entry = new RegistryLog.Entry(number, kind, id, json);
           log.announce(entry);
           ByteBuffer mark = mark(number);
-          Decision decision = cql.decide(statement(place, before, json, mark));
+          Decision decision =
+              cql.decide(fence.guard(statement(place, before, json, mark), place, mark));
           if (decision instanceof Decision.Applied) {
             return json;
+          }
+          if (decision instanceof Decision.Unknown) {
+            fence.raise(place, mark);
           }
           Found now = Found.of(place, cql.serial(read(place)));
           if (decision instanceof Decision.Unknown(Problem problem)) {
@@ -257,16 +261,8 @@ final class CqlRegistry implements Registry {
             if (!isUntouched(before, now)) {
               throw new ProblemException(problem);
             }
-            if (json != null) {
-              undecided.put(mark, json);
-            }
           }
           log.abort(entry);
-          for (Map.Entry<ByteBuffer, byte[]> attempt : undecided.entrySet()) {
-            if (now != null && now.has(attempt.getKey())) {
-              return attempt.getValue();
-            }
-          }
           before = now == null && layout.formerBuckets() > 0 ? find(kind, id, cql::one) : now;
         } finally {
           log.settle(number);

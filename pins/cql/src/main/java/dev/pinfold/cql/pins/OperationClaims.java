@@ -139,13 +139,7 @@ final class OperationClaims {
 
   /// Stores the outcome of an operation without a change.
   Outcome remember(Attempt attempt, Outcome.Done done) {
-    Statement<?> statement = batches.outcome(attempt, done);
-    Decision decision = cql.decide(statement);
-    for (int tried = 1; decision instanceof Decision.Unknown && tried < Tries.MAX; tried++) {
-      Tries.pause(tried);
-      decision = cql.decide(statement);
-    }
-    return switch (decision) {
+    return switch (Tries.decide(cql, batches.outcome(attempt, done))) {
       case Decision.Applied _ -> done;
       case Decision.Refused _ -> {
         PrimaryRowReader.First first = truth.read(List.of(attempt.wanted())).getFirst().first();

@@ -2,15 +2,18 @@ package dev.pinfold.cql.pins;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.datastax.oss.driver.api.core.cql.BoundStatement;
 import com.datastax.oss.driver.api.core.cql.Row;
+import com.datastax.oss.driver.api.core.cql.Statement;
 import dev.pinfold.base.Problem;
 import dev.pinfold.cql.Emptying;
 import dev.pinfold.cql.SharedKeyspace;
 import dev.pinfold.cql.session.Cql;
 import dev.pinfold.cql.session.Decision;
+import dev.pinfold.pins.KeyRange;
 import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.rules.PinRules;
 import dev.pinfold.pins.rules.RetryPolicy;
@@ -19,6 +22,7 @@ import java.lang.reflect.Proxy;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
@@ -28,6 +32,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("cassandra")
 @Tag("scylladb")
@@ -116,11 +122,48 @@ class CqlRegistryTest extends RegistryContract {
   }
 
   @Test
-  void update_timedOutAttemptIsAppliedAfterTheSerialRead_changesTheRecordOnce() {
+  void update_timedOutAttemptArrivesBeforeTheRetry_changesTheRecordOnce() {
     store.registry().put("server", "count", new byte[] {'1'});
+    AtomicReference<Statement<?>> delayed = new AtomicReference<>();
+    try (CqlPinStore other = openDelaying(delayed)) {
+      byte[] result =
+          other
+              .registry()
+              .update(
+                  "server",
+                  "count",
+                  old -> {
+                    if (delayed.get() != null) {
+                      assertFalse(cql.decide(delayed.get()).orThrow());
+                    }
+                    return new byte[] {(byte) (old[0] + 1)};
+                  });
+
+      assertNotNull(delayed.get());
+      assertEquals('2', result[0]);
+      assertEquals('2', store.registry().get("server", "count")[0]);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"tokens", "content-index"})
+  void put_timedOutCreationArrivesAfterTheRemoval_leavesTheRecordRemoved(String kind) {
+    AtomicReference<Statement<?>> delayed = new AtomicReference<>();
+    try (CqlPinStore other = openDelaying(delayed)) {
+      other.registry().put(kind, "revoked", new byte[] {'1'});
+      assertTrue(store.registry().remove(kind, "revoked"));
+
+      assertFalse(cql.decide(delayed.get()).orThrow());
+
+      assertNull(store.registry().get(kind, "revoked"));
+      assertEquals(Map.of(), store.registry().scan(kind, KeyRange.ALL, null, 10).records());
+    }
+  }
+
+  /// Opens a store in which this thread's first change of a record times out without being sent.
+  private CqlPinStore openDelaying(AtomicReference<Statement<?>> delayed) {
     Thread caller = Thread.currentThread();
     AtomicBoolean armed = new AtomicBoolean();
-    AtomicReference<BoundStatement> delayed = new AtomicReference<>();
     Cql stalling =
         (Cql)
             Proxy.newProxyInstance(
@@ -129,33 +172,17 @@ class CqlRegistryTest extends RegistryContract {
                 (_, method, arguments) -> {
                   if (Thread.currentThread().equals(caller)
                       && method.getName().equals("decide")
-                      && arguments[0] instanceof BoundStatement statement
-                      && statement
-                          .getPreparedStatement()
-                          .getQuery()
-                          .startsWith("UPDATE registry")) {
-                    if (armed.getAndSet(false)) {
-                      delayed.set(statement);
-                      return new Decision.Unknown(
-                          Problem.of(Problem.Kind.UNAVAILABLE, "store_timeout", "timed out"));
-                    }
-                    if (delayed.get() != null) {
-                      assertTrue(cql.decide(delayed.getAndSet(null)).orThrow());
-                    }
+                      && armed.getAndSet(false)) {
+                    delayed.set((Statement<?>) arguments[0]);
+                    return new Decision.Unknown(
+                        Problem.of(Problem.Kind.UNAVAILABLE, "store_timeout", "timed out"));
                   }
                   return method.invoke(cql, arguments);
                 });
-    try (CqlPinStore other =
-        CqlPinStore.open(stalling, new PinRules(RetryPolicy.DEFAULT), Clock.systemUTC(), "other")) {
-      armed.set(true);
-
-      byte[] result =
-          other.registry().update("server", "count", old -> new byte[] {(byte) (old[0] + 1)});
-
-      assertFalse(armed.get());
-      assertEquals('2', result[0]);
-      assertEquals('2', store.registry().get("server", "count")[0]);
-    }
+    CqlPinStore opened =
+        CqlPinStore.open(stalling, new PinRules(RetryPolicy.DEFAULT), Clock.systemUTC(), "other");
+    armed.set(true);
+    return opened;
   }
 
   @AfterEach
