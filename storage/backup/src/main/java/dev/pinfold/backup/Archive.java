@@ -15,6 +15,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// The backup of one database, stored on a [Target].
@@ -35,6 +36,8 @@ public final class Archive implements AutoCloseable {
   /// The prefix of this archive's object names on the target: empty, or ending with a slash.
   private final String prefix;
 
+  private final BooleanSupplier standingLeases;
+
   private static final class Counts {
     final LongAdder writes = new LongAdder();
     final LongAdder reads = new LongAdder();
@@ -46,14 +49,16 @@ public final class Archive implements AutoCloseable {
   /// @param target the storage, which is closed with the archive
   /// @param key a 32-byte key for client-side encryption, or null for no encryption
   public Archive(Target target, byte @Nullable [] key) {
-    this(target, new Seal(key), new Counts(), "");
+    this(target, new Seal(key), new Counts(), "", () -> true);
   }
 
-  private Archive(Target target, Seal seal, Counts counts, String prefix) {
+  private Archive(
+      Target target, Seal seal, Counts counts, String prefix, BooleanSupplier standingLeases) {
     this.target = target;
     this.seal = seal;
     this.counts = counts;
     this.prefix = prefix;
+    this.standingLeases = standingLeases;
   }
 
   /// Returns the archive of another database, in a folder of this one. It shares this archive's
@@ -61,7 +66,17 @@ public final class Archive implements AutoCloseable {
   ///
   /// @param folder a name that the archive format does not use
   public Archive within(String folder) {
-    return new Archive(target, seal, counts, prefix + folder + "/");
+    return new Archive(target, seal, counts, prefix + folder + "/", standingLeases);
+  }
+
+  /// Returns a view whose idle writers get long grants of their [Lease] only while a condition
+  /// holds. A writer of release 1.0.0 cannot shorten such a grant, and would wait for all of it.
+  public Archive withStandingLeasesIf(BooleanSupplier condition) {
+    return new Archive(target, seal, counts, prefix, condition);
+  }
+
+  boolean allowsStandingLeases() {
+    return standingLeases.getAsBoolean();
   }
 
   /// The requests made to the target so far, in the categories that object stores bill.

@@ -107,7 +107,9 @@ public final class Lease {
       confirmedAt = now;
       return true;
     }
-    return take(beforeTaking, archive.traffic().bytesWritten() == uploaded);
+    return take(
+        beforeTaking,
+        archive.traffic().bytesWritten() == uploaded && archive.allowsStandingLeases());
   }
 
   /// Acquires or renews the lease.

@@ -21,6 +21,7 @@ import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -203,6 +204,22 @@ class ArchiverTest extends WithLedger {
     ledger.pass(Ledger.LEASE.dividedBy(2));
     successor.acquire();
     assertProblem("backup_in_use", ledger.archiver::step);
+  }
+
+  @Test
+  void keep_standingLeasesAreNotAllowed_grantsTheNormalLength() {
+    AtomicBoolean upgraded = new AtomicBoolean();
+    Lease lease =
+        new Lease(
+            ledger.archive.withStandingLeasesIf(upgraded::get), "idle", Ledger.LEASE, ledger.clock);
+    for (boolean allowed : List.of(false, true)) {
+      upgraded.set(allowed);
+      for (int i = 0; i < 3; i++) {
+        lease.keep(() -> {});
+        ledger.pass(Ledger.LEASE.dividedBy(2));
+      }
+      assertEquals(allowed, lease.current().length() > Ledger.LEASE.toMillis());
+    }
   }
 
   private void idle() throws Exception {

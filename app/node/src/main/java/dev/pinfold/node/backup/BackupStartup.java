@@ -34,7 +34,8 @@ record BackupStartup(BackupConfig backup, Part.Context context, Archive archive,
 
   /// @param closing stops everything that was started
   static RunningBackup start(BackupConfig backup, Part.Context context, Closing closing) {
-    Archive archive = Archives.open(backup);
+    Archive archive =
+        Archives.open(backup).withStandingLeasesIf(context.store().services().store()::isUpgraded);
     closing.add("archive", archive::close);
     BackupStartup startup = new BackupStartup(backup, context, archive, closing);
     RunningBackup pins = startup.pins();

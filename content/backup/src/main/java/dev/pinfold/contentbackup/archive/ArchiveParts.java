@@ -30,7 +30,9 @@ record ArchiveParts(
         new PackPublisher(store, index, services.clock(), options.random()),
         new PackReader(store, index),
         new Ownership(
-            new Archive(target, key).within(PackStore.ROOT),
+            new Archive(target, key)
+                .within(PackStore.ROOT)
+                .withStandingLeasesIf(services.store()::isUpgraded),
             store,
             index,
             state,

@@ -105,7 +105,9 @@ public final class KeyReader {
             Problem.of(
                     Problem.Kind.INVALID,
                     ErrorCodes.KEY_FILE_OPEN_TO_OTHERS,
-                    "the key file is accessible to other users; run chmod g-w,o= on it, and if others may"
+                    "the key file is accessible to other users; run "
+                        + SecretPermissions.COMMAND
+                        + " on it, and if others may"
                         + " have read it, rotate the key")
                 .with("file", file.toString())
                 .with("permissions", PosixFilePermissions.toString(permissions)));
