@@ -19,12 +19,14 @@ import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BinaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -35,12 +37,21 @@ import org.slf4j.LoggerFactory;
 /// their [RangeProgress]. The server with the archive's lease appends them once all ranges have
 /// reached a number. If that server has all ranges, it appends the changes directly.
 ///
+/// Object stores bill each request, so the servers *rest* while nothing changes: they read only the
+/// keyspace, nobody has the lease, and the head is rarely rewritten.
+///
 /// One thread runs [#step] and [#finish]; the other methods are thread-safe.
 public final class ChangeArchiver {
   private static final Logger LOG = LoggerFactory.getLogger(ChangeArchiver.class);
 
   /// The objects that a range may be ahead of the archive.
   private static final int AHEAD_MAX = 16;
+
+  /// The time without changes after which the servers rest, and the greatest age of the stored head
+  /// while they do, both in lengths of the lease.
+  private static final int REST_AFTER = 4;
+
+  private static final int REST_MAX = 30;
 
   /// @param origin identifies the archive that has the objects; 0 if none has been read
   private record Report(long origin, List<RangeProgress> ranges) {}
@@ -54,6 +65,7 @@ public final class ChangeArchiver {
   private final ClockSetbacks setbacks;
   private final ExportWriter owner;
   private final ExportWriter lease;
+  private final long leaseMicros;
   private final Map<KeyRange, RangeProgress> own = new ConcurrentHashMap<>();
 
   /// After a failure, this server leaves its ranges to the others until this is due.
@@ -63,6 +75,11 @@ public final class ChangeArchiver {
   private ExportWriter.@Nullable Turn turn;
 
   private volatile ChangeArchive.@Nullable Head head;
+
+  /// The head that the last step at rest would have stored.
+  private volatile ChangeArchive.@Nullable Head unstored;
+
+  private volatile boolean resting;
 
   public ChangeArchiver(
       ChangeHistory history,
@@ -77,6 +94,7 @@ public final class ChangeArchiver {
     this.changes = new ChangeArchive(archive);
     this.owner = new ExportWriter(archive, holder, lease, clock);
     this.lease = new ExportWriter(archive.within("change-writer"), holder, lease, clock);
+    this.leaseMicros = TimeUnit.MICROSECONDS.convert(lease);
     this.standby = new Interval(clock, lease);
     ranges.publish(REPORTS, () -> new Report(origin(), List.copyOf(own.values())));
     ranges.offer(Duty.CHANGE_ARCHIVE, true);
@@ -84,7 +102,19 @@ public final class ChangeArchiver {
 
   /// Returns the progress as of the last step, or null if nothing is archived.
   public ChangeArchive.@Nullable Head head() {
-    return head;
+    ChangeArchive.Head stored = head;
+    ChangeArchive.Head ahead = unstored;
+    return stored != null
+            && ahead != null
+            && ahead.end() == stored.end()
+            && ahead.covered() > stored.covered()
+        ? ahead
+        : stored;
+  }
+
+  /// Returns whether the last step found no reason to write to the archive.
+  public boolean isResting() {
+    return resting;
   }
 
   /// Stores the settled changes of this server's ranges. A server that fails releases the lease and
@@ -95,11 +125,11 @@ public final class ChangeArchiver {
       List<KeyRange> held = ranges.held(Duty.CHANGE_ARCHIVE);
       own.keySet().retainAll(held);
       boolean alone = !store.pins().isUpgraded() || held.equals(ranges.all()) || isDisputed();
-      if (!lead(store, alone) || !alone) {
-        long target = history.settled();
-        for (KeyRange range : held) {
-          write(range, target);
-        }
+      resting = store.pins().isUpgraded() && rest(held);
+      if (resting) {
+        release();
+      } else if (!lead(store, alone) || !alone) {
+        write(held);
         join(true);
       }
       archived = true;
@@ -110,6 +140,40 @@ public final class ChangeArchiver {
       }
       ranges.standBy(Duty.CHANGE_ARCHIVE, !standby.isDue());
     }
+  }
+
+  /// Reads the changes of an idle keyspace, and returns whether the head can stay as it is.
+  private boolean rest(List<KeyRange> held) throws IOException {
+    if (!isIdle(head)) {
+      return false;
+    }
+    write(held);
+    if (extend(head)) {
+      return true;
+    }
+    // The other servers may report their progress from a newer head.
+    head = changes.head();
+    return extend(head);
+  }
+
+  private boolean isIdle(ChangeArchive.@Nullable Head at) {
+    return at != null && at.covered() - at.end() >= REST_AFTER * leaseMicros;
+  }
+
+  /// Advances [#unstored] from an idle and recent head, if no range has changed since.
+  private boolean extend(ChangeArchive.@Nullable Head at) {
+    if (at == null || !isIdle(at)) {
+      return false;
+    }
+    List<KeyRange> all = ranges.all();
+    Collection<RangeProgress> furthest = furthest(at, all);
+    if (furthest.size() != all.size()
+        || furthest.stream().anyMatch(progress -> progress.gone() || !progress.parts().isEmpty())) {
+      return false;
+    }
+    long last = covered(furthest);
+    unstored = new ChangeArchive.Head(at.origin(), at.end(), last);
+    return last - at.covered() < REST_MAX * leaseMicros;
   }
 
   private long origin() {
@@ -204,6 +268,13 @@ public final class ChangeArchiver {
     head = changes.restart(history.settled());
   }
 
+  private void write(List<KeyRange> held) throws IOException {
+    long target = history.settled();
+    for (KeyRange range : held) {
+      write(range, target);
+    }
+  }
+
   private void write(KeyRange range, long target) throws IOException {
     ChangeArchive.Head at = head;
     if (at == null) {
@@ -239,6 +310,26 @@ public final class ChangeArchiver {
     if (turn == null || at == null || turn.isLost()) {
       return;
     }
+    List<KeyRange> all = ranges.all();
+    Collection<RangeProgress> furthest = furthest(at, all);
+    if (furthest.stream()
+        .anyMatch(progress -> progress.gone() && progress.covered() == at.covered())) {
+      restart(at);
+    } else if (furthest.size() == all.size()) {
+      long last = covered(furthest);
+      List<RangeSegment> parts =
+          furthest.stream()
+              .flatMap(progress -> progress.parts().stream())
+              .filter(part -> part.after() < last)
+              .toList();
+      if (last > at.covered() && (evenIfIdle || !parts.isEmpty())) {
+        head = changes.append(at, last, parts);
+      }
+    }
+  }
+
+  /// Returns the furthest progress that continues a head, for each range that has any.
+  private Collection<RangeProgress> furthest(ChangeArchive.Head at, List<KeyRange> all) {
     Map<KeyRange, RangeProgress> furthest = new HashMap<>();
     Stream.concat(
             own.values().stream(),
@@ -251,22 +342,12 @@ public final class ChangeArchiver {
                 progress.range(),
                 progress.from(at.covered()),
                 BinaryOperator.maxBy(Comparator.comparingLong(RangeProgress::covered))));
-    List<KeyRange> all = ranges.all();
     furthest.keySet().retainAll(Set.copyOf(all));
-    if (furthest.values().stream()
-        .anyMatch(progress -> progress.gone() && progress.covered() == at.covered())) {
-      restart(at);
-    } else if (furthest.size() == all.size()) {
-      long last = furthest.values().stream().mapToLong(RangeProgress::covered).min().orElseThrow();
-      List<RangeSegment> parts =
-          furthest.values().stream()
-              .flatMap(progress -> progress.parts().stream())
-              .filter(part -> part.after() < last)
-              .toList();
-      if (last > at.covered() && (evenIfIdle || !parts.isEmpty())) {
-        head = changes.append(at, last, parts);
-      }
-    }
+    return furthest.values();
+  }
+
+  private static long covered(Collection<RangeProgress> ranges) {
+    return ranges.stream().mapToLong(RangeProgress::covered).min().orElseThrow();
   }
 
   public synchronized void release() {

@@ -7,6 +7,7 @@ import dev.pinfold.backup.LogicalVerification;
 import dev.pinfold.backup.Restoration;
 import dev.pinfold.backup.Verification;
 import dev.pinfold.base.ErrorCodes;
+import dev.pinfold.base.Interval;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.Database;
 import dev.pinfold.shards.ShardNode;
@@ -25,6 +26,12 @@ public final class ClusterArchiving implements Archiving {
   private static final Duration PATIENCE = Duration.ofMinutes(1);
   private static final Duration LOOK = Duration.ofMillis(200);
 
+  /// The time without changes after which a standby node rests, and the interval of its attempts
+  /// while it does, both in lengths of the lease.
+  private static final int REST_AFTER = 4;
+
+  private static final int REST_MAX = 30;
+
   private final BackupSchedule config;
   private final ShardNode node;
   private final Database database;
@@ -38,7 +45,13 @@ public final class ClusterArchiving implements Archiving {
   private volatile @Nullable LogicalArchiver archiver;
 
   private volatile boolean standby;
-  private long nextAttempt;
+  private final Interval attempts;
+  private final Interval restingAttempts;
+
+  /// Runs from the last change that this node saw as a standby, which led to [#position].
+  private final Interval unchanged;
+
+  private String position = "";
 
   /// @param writer this node's name
   /// @param shared whether other nodes run this too, so that a taken lease is not a failure
@@ -59,6 +72,9 @@ public final class ClusterArchiving implements Archiving {
     this.shared = shared;
     this.mayWrite = mayWrite;
     this.clock = clock;
+    this.attempts = new Interval(clock, config.lease().dividedBy(6));
+    this.restingAttempts = new Interval(clock, config.lease().multipliedBy(REST_MAX));
+    this.unchanged = new Interval(clock, config.lease().multipliedBy(REST_AFTER));
   }
 
   @Override
@@ -66,7 +82,7 @@ public final class ClusterArchiving implements Archiving {
     if (!node.hasBegun()) {
       return false;
     }
-    if (standby && System.nanoTime() - nextAttempt < 0) {
+    if (standby && !isAttemptDue()) {
       return true;
     }
     LogicalArchiver now = archiver;
@@ -86,11 +102,35 @@ public final class ClusterArchiving implements Archiving {
       if (!taken) {
         throw e;
       }
-      nextAttempt = System.nanoTime() + config.lease().dividedBy(6).toNanos();
+      attempts.restart();
+      restingAttempts.restart();
     } finally {
       standby = taken;
     }
     return true;
+  }
+
+  /// Object stores bill each attempt, and the renewal that it forces on the writer. While nothing
+  /// changes, a failed writer leaves nothing unarchived.
+  private boolean isAttemptDue() {
+    if (!attempts.take()) {
+      return false;
+    }
+    if (mayHaveChanged()) {
+      unchanged.restart();
+    }
+    return !unchanged.isDue() || restingAttempts.isDue();
+  }
+
+  private boolean mayHaveChanged() {
+    String before = position;
+    try {
+      position = database.changeReader().position();
+      return !position.equals(before);
+    } catch (ProblemException _) {
+      // Only the writer reports a failure to read the shards.
+      return true;
+    }
   }
 
   @Override

@@ -9,6 +9,7 @@ import dev.pinfold.backup.Moment;
 import dev.pinfold.backup.Pruning;
 import dev.pinfold.backup.Verification;
 import dev.pinfold.base.ErrorCodes;
+import dev.pinfold.base.Interval;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.cql.pins.ChangeHistory;
@@ -40,6 +41,7 @@ public final class KeyspaceBackup implements RunningBackup {
   private static final Logger LOG = LoggerFactory.getLogger(KeyspaceBackup.class);
   private static final Duration TICK = Duration.ofMillis(200);
   private static final Duration LOOK_MAX = Duration.ofMinutes(1);
+  private static final Duration RESTING_LOOK_MAX = Duration.ofMinutes(15);
   private static final Duration PATIENCE = Duration.ofSeconds(10);
 
   /// A test restore reads the whole keyspace, so a failed one is not repeated sooner.
@@ -72,6 +74,7 @@ public final class KeyspaceBackup implements RunningBackup {
   private final ChangeArchiver archiver;
   private final BackupTask archiving;
   private final Duration interval;
+  private final Interval restingLooks;
   private final ExportTrial trial;
   private final Clock clock;
   private final ConfirmedClock confirmed;
@@ -127,6 +130,7 @@ public final class KeyspaceBackup implements RunningBackup {
             interval.multipliedBy(2),
             this::archiveChanges,
             this::archiveLastChanges);
+    this.restingLooks = new Interval(clock, RESTING_LOOK_MAX);
     this.trial = new ExportTrial(archive);
     this.clock = clock;
     this.started = clock.instant();
@@ -152,7 +156,8 @@ public final class KeyspaceBackup implements RunningBackup {
   }
 
   private void step() throws InterruptedException {
-    if (System.nanoTime() - nextLook >= 0) {
+    if (System.nanoTime() - nextLook >= 0 && (restingLooks.isDue() || !mayRest())) {
+      restingLooks.restart();
       archiveFailure = BackupTask.attempt(this::doWhatIsDue);
       Duration pause =
           Collections.min(
@@ -163,6 +168,13 @@ public final class KeyspaceBackup implements RunningBackup {
     if (wanted.get() > ended) {
       verifyNewest();
     }
+  }
+
+  private boolean mayRest() {
+    return archiver.isResting()
+        && status().alerts().isEmpty()
+        && !isExportDue()
+        && !isVerificationDue();
   }
 
   private void doWhatIsDue() throws IOException, InterruptedException {

@@ -30,10 +30,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The archive starts again when its changes no longer lead to the state of the keyspace.
+/// Tests the archive of changes after outages and restores, with two destinations, and at rest.
 @Tag("backups")
 @Tag("scylladb")
 class ChangeArchiverTest {
+  private static final Poll POLL = Poll.every(200, Duration.ofMinutes(2));
+
   @TempDir Path directory;
 
   private static NodeConfig config(String keyspace) {
@@ -96,52 +98,94 @@ class ChangeArchiverTest {
         Archive first = new Archive(new DirectoryTarget(directory.resolve("first")), null);
         Archive second = new Archive(new DirectoryTarget(directory.resolve("second")), null)) {
       Backend store = backends.configured();
-      Map<Ranges, ChangeArchiver> servers = new HashMap<>();
-      for (Archive archive : List.of(first, second)) {
-        Ranges ranges = new Ranges(store.pins(), store.registry(), clock);
-        ranges.setName("server" + servers.size());
-        servers.put(
-            ranges,
-            new ChangeArchiver(
-                backends.cqlStore().changeHistory(),
-                ranges,
-                archive,
-                ranges.self(),
-                Duration.ofMinutes(1),
-                clock));
-      }
-      Poll poll = Poll.every(200, Duration.ofMinutes(2));
-      poll.until(
-          "each server has a range",
-          () -> {
-            step(servers, store);
-            return servers.keySet().stream()
-                .allMatch(
-                    ranges -> ranges.level() == 1 && ranges.held(Duty.CHANGE_ARCHIVE).size() == 1);
-          });
+      Map<Ranges, ChangeArchiver> servers =
+          startTwo(backends, first, second, Duration.ofMinutes(1));
       long start = ChangeArchive.numberOf(clock.instant());
       for (int i = 0; i < 32; i++) {
         store.registry().put("tokens", "marked" + i, new byte[] {'{', '}'});
       }
       long end = ChangeArchive.numberOf(clock.instant().plusSeconds(1));
-      poll.until(
-          "both archives have the changes",
+      awaitCovered(servers, store, end);
+
+      assertEquals(32, countMarked(first, start, end));
+      assertEquals(32, countMarked(second, start, end));
+      servers.values().forEach(ChangeArchiver::release);
+    }
+  }
+
+  @Test
+  void step_idleKeyspace_sendsNoRequestsUntilTheNextChange() throws Exception {
+    Clock clock = Clock.systemUTC();
+    try (Backends backends = new Backends(config("node_resting_"), new NodeMetrics(), clock);
+        Archive archive = new Archive(new DirectoryTarget(directory.resolve("archive")), null)) {
+      Backend store = backends.configured();
+      Map<Ranges, ChangeArchiver> servers =
+          startTwo(backends, archive, archive, Duration.ofSeconds(4));
+      POLL.until(
+          "both servers rest",
           () -> {
             step(servers, store);
-            return servers.values().stream().allMatch(archiver -> archiver.head().covered() >= end);
+            return servers.values().stream().allMatch(ChangeArchiver::isResting);
           });
+      step(servers, store);
+      Archive.Traffic before = archive.traffic();
 
-      for (Archive archive : List.of(first, second)) {
-        try (InputStream in = new ChangeArchive(archive).open(start - 1_000_000, end)) {
-          assertEquals(
-              32,
-              new String(in.readAllBytes(), StandardCharsets.UTF_8)
-                  .lines()
-                  .filter(line -> line.contains("marked"))
-                  .count());
-        }
+      long start = ChangeArchive.numberOf(clock.instant().plusSeconds(5));
+      awaitCovered(servers, store, start);
+      assertEquals(before, archive.traffic());
+
+      for (int i = 0; i < 32; i++) {
+        store.registry().put("tokens", "marked" + i, new byte[] {'{', '}'});
       }
+      long end = ChangeArchive.numberOf(clock.instant().plusSeconds(1));
+      awaitCovered(servers, store, end);
+      assertEquals(32, countMarked(archive, start, end));
       servers.values().forEach(ChangeArchiver::release);
+    }
+  }
+
+  /// Starts two servers, and waits until each has a range.
+  private static Map<Ranges, ChangeArchiver> startTwo(
+      Backends backends, Archive first, Archive second, Duration lease) throws Exception {
+    Backend store = backends.configured();
+    Clock clock = Clock.systemUTC();
+    Map<Ranges, ChangeArchiver> servers = new HashMap<>();
+    for (Archive archive : List.of(first, second)) {
+      Ranges ranges = new Ranges(store.pins(), store.registry(), clock);
+      ranges.setName("server" + servers.size());
+      servers.put(
+          ranges,
+          new ChangeArchiver(
+              backends.cqlStore().changeHistory(), ranges, archive, ranges.self(), lease, clock));
+    }
+    POLL.until(
+        "each server has a range",
+        () -> {
+          step(servers, store);
+          return servers.keySet().stream()
+              .allMatch(
+                  ranges -> ranges.level() == 1 && ranges.held(Duty.CHANGE_ARCHIVE).size() == 1);
+        });
+    return servers;
+  }
+
+  private static void awaitCovered(Map<Ranges, ChangeArchiver> servers, Backend store, long number)
+      throws Exception {
+    POLL.until(
+        "all servers report the changes as archived",
+        () -> {
+          step(servers, store);
+          return servers.values().stream()
+              .allMatch(archiver -> archiver.head().covered() >= number);
+        });
+  }
+
+  private static long countMarked(Archive archive, long start, long end) throws IOException {
+    try (InputStream in = new ChangeArchive(archive).open(start - 1_000_000, end)) {
+      return new String(in.readAllBytes(), StandardCharsets.UTF_8)
+          .lines()
+          .filter(line -> line.contains("marked"))
+          .count();
     }
   }
 

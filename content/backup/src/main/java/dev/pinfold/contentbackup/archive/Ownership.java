@@ -53,6 +53,9 @@ final class Ownership {
   /// Restarts after each check that reached the target.
   private final Interval checks;
 
+  /// A server that needs no lease checks less often, because object stores bill each request.
+  private final Interval checksWithoutLease;
+
   /// The role for which the last check ran.
   private boolean checkedAsCopy;
 
@@ -79,6 +82,7 @@ final class Ownership {
     this.mark = services.work().restoreMark();
     this.options = options;
     this.checks = new Interval(services.clock(), CHECK_INTERVAL);
+    this.checksWithoutLease = new Interval(services.clock(), LEASE);
     this.confirmation = new Interval(services.clock(), CHECK_INTERVAL.multipliedBy(2));
     this.ranges = services.ranges();
     ranges.publish(REPORTS, () -> new Report(!confirmation.isDue()));
@@ -166,13 +170,16 @@ final class Ownership {
   }
 
   private synchronized boolean isDue(boolean maintainer) {
-    return maintainer != checkedAsMaintainer || mark.isCopy() != checkedAsCopy || checks.isDue();
+    return maintainer != checkedAsMaintainer
+        || mark.isCopy() != checkedAsCopy
+        || (checks.isDue() && (maintainer || obstacle() != null || checksWithoutLease.isDue()));
   }
 
   private synchronized void check(boolean maintainer) {
     boolean wasLeased = leased;
     leased = false;
     checks.expire();
+    checksWithoutLease.expire();
     checkedAsMaintainer = maintainer;
     checkedAsCopy = mark.isCopy();
     boolean readable = false;
@@ -201,6 +208,7 @@ final class Ownership {
       }
     }
     checks.restart();
+    checksWithoutLease.restart();
   }
 
   /// Claims an unused target, and distrusts the index, which may list content that is gone.
