@@ -45,6 +45,10 @@ class DriverCqlInTroubleTest {
   @BeforeAll
   static void make() {
     Items.make(CONFIG, 3);
+    // With tablets, the first conditional write creates the Paxos table, which needs a Raft quorum.
+    try (DriverCql cql = CqlSessions.open(CONFIG, (_, _, _, _, _, _) -> {})) {
+      assertTrue(cql.decide(cql.prepare(Items.MAKE).bind(0, 0, "first")).orThrow());
+    }
   }
 
   @AfterEach
