@@ -49,7 +49,7 @@ public final class ChangeArchiver {
 
   /// The time without changes after which the servers rest, and the greatest age of the stored head
   /// while they do, both in lengths of the lease.
-  private static final int REST_AFTER = 4;
+  private static final int REST_AFTER = 2;
 
   private static final int REST_MAX = 30;
 

@@ -1,5 +1,7 @@
 package dev.pinfold.pins.records;
 
+import java.util.function.Supplier;
+
 /// Marks the writes of records that a running server renews on a timer, such as heartbeats and
 /// leases. They are as durable as any other. A restore does not need their latest values, so the
 /// continuous backup uploads them only with other changes, or rarely.
@@ -16,6 +18,11 @@ public final class RoutineWrites {
   /// [updates][dev.pinfold.pins.Registry#update] are routine.
   public static void run(Runnable action) {
     ScopedValue.where(ACTIVE, true).run(action);
+  }
+
+  /// Like [#run], for an action with a result.
+  public static <T> T get(Supplier<T> action) {
+    return ScopedValue.where(ACTIVE, true).call(action::get);
   }
 
   /// Returns whether the calling thread is within [#run].

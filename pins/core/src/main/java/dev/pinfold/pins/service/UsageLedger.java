@@ -9,6 +9,7 @@ import dev.pinfold.pins.background.Ranges;
 import dev.pinfold.pins.classes.ClassRecords;
 import dev.pinfold.pins.classes.OwnerClasses;
 import dev.pinfold.pins.egress.EgressLedger;
+import dev.pinfold.pins.records.RoutineWrites;
 import dev.pinfold.pins.service.LedgerRecords.Progress;
 import dev.pinfold.pins.service.LedgerRecords.State;
 import dev.pinfold.pins.usage.LedgerClock;
@@ -31,6 +32,7 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -229,10 +231,7 @@ public final class UsageLedger {
   private State readClock(Instant now, BooleanSupplier cancelled) {
     State before = records.startAt(now);
     State proposed = observe(before, now);
-    State state =
-        proposed.equals(before)
-            ? before
-            : records.update(old -> old.equals(before) ? proposed : old);
+    State state = proposed.equals(before) ? before : replace(before, proposed);
     Map<String, String> firing = alertsOf(state, now);
     firing.forEach((name, message) -> {
       if (!alerts.containsKey(name)) {
@@ -245,6 +244,14 @@ public final class UsageLedger {
       discardFutureChanges(state, cancelled);
     }
     return state;
+  }
+
+  /// Stores a state unless another server has changed the previous one, and returns the result.
+  private State replace(State before, State proposed) {
+    Supplier<State> update = () -> records.update(old -> old.equals(before) ? proposed : old);
+    return before.clock().isPlain() && proposed.clock().isPlain()
+        ? RoutineWrites.get(update)
+        : update.get();
   }
 
   private static Map<String, String> alertsOf(State state, Instant now) {

@@ -29,11 +29,16 @@ public record LedgerClock(Instant seen, List<Gap> gaps, @Nullable LocalDate ahea
   /// A period in which no server read the clock.
   ///
   /// @param earliest the earliest possible real time if the gap was a jump: `from` plus the time
-  ///     observed since
+  ///   observed since
   public record Gap(Instant from, Instant earliest, Instant to) {}
 
   public static LedgerClock startingAt(Instant now) {
     return new LedgerClock(now, List.of(), null);
+  }
+
+  /// Returns whether this clock records nothing but its latest reading.
+  public boolean isPlain() {
+    return gaps.isEmpty() && aheadThrough == null;
   }
 
   /// Returns whether a reading would leave a gap.
@@ -45,11 +50,10 @@ public record LedgerClock(Instant seen, List<Gap> gaps, @Nullable LocalDate ahea
   public boolean isCorrectedBy(Instant now) {
     return now.isBefore(seen.minus(TICK))
         && gaps.stream()
-            .anyMatch(
-                gap ->
-                    !now.isBefore(gap.from)
-                        && now.isAfter(gap.earliest.minus(STEP_MAX))
-                        && now.isBefore(gap.to));
+            .anyMatch(gap ->
+                !now.isBefore(gap.from)
+                    && now.isAfter(gap.earliest.minus(STEP_MAX))
+                    && now.isBefore(gap.to));
   }
 
   /// Accepts a later reading.

@@ -229,7 +229,8 @@ final class CqlRegistry implements Registry {
         if (json == null && before == null) {
           return null;
         }
-        long number = log.reserve(before == null ? 0 : before.number());
+        long previous = before == null ? 0 : before.number();
+        long number = log.reserve(previous);
         try {
           if (before == null && !switched && log.isAfterSwitch(number)) {
             // Until then, another server may have created the record in its former partition.
@@ -243,7 +244,8 @@ final class CqlRegistry implements Registry {
                   ? before.place()
                   : switched ? layout.place(id) : layout.formerPlace(id);
           RegistryLog.Entry entry = new RegistryLog.Entry(number, kind, id, json);
-          log.announce(entry);
+          boolean logged = RegistryLog.isLogged(entry, previous);
+          log.announce(entry, logged);
           ByteBuffer mark = mark(number);
           Decision decision =
               cql.decide(fence.guard(statement(place, before, json, mark), place, mark));
@@ -262,7 +264,9 @@ final class CqlRegistry implements Registry {
               throw new ProblemException(problem);
             }
           }
-          log.abort(entry);
+          if (logged) {
+            log.abort(entry);
+          }
           before = now == null && layout.formerBuckets() > 0 ? find(kind, id, cql::one) : now;
         } finally {
           log.settle(number);

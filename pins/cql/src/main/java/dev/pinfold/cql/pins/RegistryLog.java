@@ -10,6 +10,7 @@ import dev.pinfold.cql.session.Cql;
 import dev.pinfold.cql.session.UpgradeMark;
 import dev.pinfold.pins.KeyRange;
 import dev.pinfold.pins.records.RecordKind;
+import dev.pinfold.pins.records.RoutineWrites;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -49,6 +50,7 @@ final class RegistryLog {
           + " USING TIMESTAMP ? AND TTL ?";
 
   static final long PERIOD_MICROS = 10_000_000;
+  private static final long ROUTINE_MICROS = 3_600_000_000L;
   private static final int PAGE = 100;
   static final int BUCKET_LEVEL = 4;
 
@@ -125,8 +127,19 @@ final class RegistryLog {
     switched = true;
   }
 
+  /// Returns whether a change belongs in the log. Of the [RoutineWrites] of a record, only the
+  /// first in each hour does, so that an idle keyspace has nothing to archive.
+  ///
+  /// @param previous the number of the record's last change, or 0
+  static boolean isLogged(Entry entry, long previous) {
+    return EXPORTED.contains(entry.kind())
+        && (!RoutineWrites.isActive()
+            || entry.json() == null
+            || entry.number() / ROUTINE_MICROS != previous / ROUTINE_MICROS);
+  }
+
   /// Stores a change that is about to be decided.
-  void announce(Entry entry) {
+  void announce(Entry entry, boolean logged) {
     if (writers.isLost()) {
       writers.checkLease();
     }
@@ -138,13 +151,13 @@ final class RegistryLog {
     if (!RecordLayout.of(entry.kind()).isScattered() || !writers.isUpgraded()) {
       writes.add(insert.bind(LAST_CHANGE, bucket(entry.kind()), entry.kind(), value, number, 0));
     }
-    if (EXPORTED.contains(entry.kind())) {
+    if (logged) {
       ByteBuffer json = ByteBuffer.wrap(Objects.requireNonNullElse(entry.json(), new byte[0]));
       writes.add(
           insert.bind(partition(number), bucket(entry), id(entry), json, number, KEPT_SECONDS));
     }
     cql.write(writes);
-    if (entry.json() == null && EXPORTED.contains(entry.kind())) {
+    if (entry.json() == null && logged) {
       // This row promises a log entry, so it is written second.
       cql.write(
           List.of(
@@ -160,21 +173,19 @@ final class RegistryLog {
     writers.awaitLease();
   }
 
-  /// Marks an announced change as not applied. Its key stays in the log, because the attempt may
-  /// have completed an earlier change whose outcome was unknown.
+  /// Marks a logged change as not applied. Its key stays in the log, because the attempt may have
+  /// completed an earlier change whose outcome was unknown.
   void abort(Entry entry) {
-    if (EXPORTED.contains(entry.kind())) {
-      long number = entry.number();
-      BoundStatement row =
-          insert.bind(
-              partition(number),
-              bucket(entry),
-              id(entry),
-              ByteBuffer.allocate(0),
-              number + 1,
-              KEPT_SECONDS);
-      cql.write(List.of(row.setToNull("json")));
-    }
+    long number = entry.number();
+    BoundStatement row =
+        insert.bind(
+            partition(number),
+            bucket(entry),
+            id(entry),
+            ByteBuffer.allocate(0),
+            number + 1,
+            KEPT_SECONDS);
+    cql.write(List.of(row.setToNull("json")));
   }
 
   /// Returns the greatest number that was announced for a kind, or 0.

@@ -17,6 +17,7 @@ import dev.pinfold.pins.Operation;
 import dev.pinfold.pins.PinImage;
 import dev.pinfold.pins.Submission;
 import dev.pinfold.pins.move.Backend;
+import dev.pinfold.pins.records.RoutineWrites;
 import dev.pinfold.pins.rules.PinRules;
 import dev.pinfold.pins.rules.RetryPolicy;
 import dev.pinfold.pins.state.BackupLines;
@@ -150,6 +151,22 @@ class ChangeHistoryTest {
     assertEquals(
         values.stream().map(value -> text(BackupLines.record("tokens", "a/b", value))).toList(),
         lines(""));
+  }
+
+  @Test
+  void read_routineWrites_hasOnlyTheFirstOfEachHour() {
+    RoutineWrites.run(() -> {
+      for (byte value = '1'; value <= '5'; value++) {
+        store.registry().put("tokens", "a", new byte[] {value});
+      }
+    });
+    store.registry().put("tokens", "a", new byte[] {'6'});
+
+    List<String> lines = lines("");
+    assertEquals(text(BackupLines.record("tokens", "a", new byte[] {'1'})), lines.getFirst());
+    assertEquals(text(BackupLines.record("tokens", "a", new byte[] {'6'})), lines.getLast());
+    // An hour may have begun meanwhile.
+    assertTrue(lines.size() <= 3, lines::toString);
   }
 
   @Test
