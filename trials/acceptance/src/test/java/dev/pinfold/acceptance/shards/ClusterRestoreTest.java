@@ -24,11 +24,13 @@ import dev.pinfold.base.Disk;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.Database;
 import dev.pinfold.shards.Cluster;
+import dev.pinfold.systems.Poll;
 import dev.pinfold.systems.Ports;
 import dev.pinfold.systems.Scale;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -345,8 +347,7 @@ class ClusterRestoreTest {
   }
 
   /// Without a replicated pin store, every node runs the backup.
-  @Test
-  void anotherNodeTakesOverTheArchive() throws Exception {
+  private List<ServerProcess> serveThreeArchivers() throws Exception {
     List<ServerProcess> servers = new ArrayList<>();
     for (int node = 0; node < 3; node++) {
       configure(
@@ -358,6 +359,37 @@ class ClusterRestoreTest {
     for (ServerProcess server : servers) {
       awaitReady(server);
     }
+    return servers;
+  }
+
+  @Test
+  void standby_idleClusterLosesItsWriter_takesOverAtTheNextChange() throws Exception {
+    List<ServerProcess> servers = serveThreeArchivers();
+    ServerProcess writer = awaitWriter(servers);
+    Path leases = directory.resolve("archive/sharded-documents/lease");
+    Poll.every(100, Duration.ofMinutes(3))
+        .until(
+            "no standby forces a renewal of the lease",
+            () -> {
+              FileTime before = Files.getLastModifiedTime(leases);
+              Thread.sleep(Duration.ofSeconds(12));
+              return before.equals(Files.getLastModifiedTime(leases));
+            });
+
+    int survivor = (servers.indexOf(writer) + 1) % servers.size();
+    servers.remove(writer);
+    writer.kill();
+    Bank bank = new Bank(driver("", survivor));
+    open.add(bank);
+
+    Backup next = new Backup(awaitWriter(servers));
+    bank.stop();
+    assertRestores(bank.moment(next::awaitDocuments));
+  }
+
+  @Test
+  void anotherNodeTakesOverTheArchive() throws Exception {
+    List<ServerProcess> servers = serveThreeArchivers();
     Bank bank = new Bank(driver("", 0, 1, 2));
     open.add(bank);
     ServerProcess writer = awaitWriter(servers);
