@@ -31,4 +31,9 @@ class ManualProceduresTest {
   void singleServer_installUpgradeReturnAndRestore_keepsAllPins() throws Exception {
     LoopbackNamespace.run(ServerProcedures.class, directory);
   }
+
+  @Test
+  void cluster_upgradeReturnReplaceAndRestore_keepsAllPinsAndDocuments() throws Exception {
+    LoopbackNamespace.run(ClusterProcedures.class, directory);
+  }
 }

@@ -14,7 +14,8 @@ import java.nio.file.Path;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// The steps that several procedures share, and a ledger of the pins that were acknowledged.
+/// The steps that the procedures of a server and of a cluster share, and a ledger of the pins that
+/// were acknowledged.
 final class Operator {
   static final String CONFIG = "/etc/pinfold/pinfold.yaml";
 
