@@ -329,7 +329,7 @@ public final class KeyspaceBackup implements RunningBackup {
         KeyspacePoint point = KeyspacePoint.toVerify(export, archive, Moment.NEWEST);
         long pins = trial.run(point, scratch, live.pins(), _ -> {});
         Verification.Passed now =
-            new Verification.Passed(clock.instant(), point.time(), export.change(), pins);
+            new Verification.Passed(clock.instant(), point.time(), point.change(), pins);
         Verification.record(archive, now);
         passed = now;
       } catch (ProblemException e) {

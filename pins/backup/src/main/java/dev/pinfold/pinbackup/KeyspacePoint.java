@@ -59,6 +59,11 @@ public record KeyspacePoint(Export export, Instant time) {
     return time.equals(export.ended()) ? export.began() : time;
   }
 
+  /// Returns the change number up to which every change is included.
+  public long change() {
+    return time.equals(export.ended()) ? export.change() : ChangeArchive.numberOf(time);
+  }
+
   /// Opens the lines for [dev.pinfold.pins.state.StateImport].
   public InputStream open(Archive archive) throws IOException {
     return open(archive, Share.WHOLE);

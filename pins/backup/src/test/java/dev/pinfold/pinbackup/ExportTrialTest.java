@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.pinfold.backup.Archive;
+import dev.pinfold.backup.ChangeArchive;
 import dev.pinfold.backup.Export;
 import dev.pinfold.backup.ExportWriter;
 import dev.pinfold.backup.targets.DirectoryTarget;
@@ -114,6 +115,14 @@ class ExportTrialTest {
     want(1, "renamed");
     want(2, "second");
     assertEquals(1, verify(export));
+  }
+
+  @Test
+  void change_pointAfterTheFullBackup_includesTheArchivedChanges() {
+    Export export = export(Clock.systemUTC(), line -> line);
+    Instant later = export.ended().plusSeconds(60);
+    assertEquals(export.change(), new KeyspacePoint(export, export.ended()).change());
+    assertEquals(later, ChangeArchive.timeOf(new KeyspacePoint(export, later).change()));
   }
 
   @Test

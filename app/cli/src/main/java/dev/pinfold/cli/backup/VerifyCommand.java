@@ -132,7 +132,7 @@ final class VerifyCommand extends ClientCommand {
                 export, opened, moment, warning -> common.output().note("warning: " + warning));
     try (Progress progress = common.output().progress("lines", 0)) {
       return new Checked(
-          export.change(),
+          point.change(),
           trial.run(point, scratch, null, ArchiveOptions.counting(common, progress)));
     }
   }
