@@ -50,6 +50,20 @@ mongodb: 27017
 {{- toJson $sets }}
 {{- end }}
 
+{{/*
+A line for "ipfs config" for each value in a map. Arguments: a prefix and the map. Kubo replaces all that a key names, so nested
+keys are joined. Below a section, a map stays whole if its own key or one of its keys, such as a host name, has a dot.
+*/}}
+{{- define "pinfold.kuboConfig" -}}
+{{- range $key, $value := last . }}
+{{- if and (kindIs "map" $value) (not (contains "." $key)) (or (not (first $)) (and $value (not (keys $value | join "" | contains ".")))) }}
+{{- include "pinfold.kuboConfig" (list (print (first $) $key ".") $value) }}
+{{- else }}
+{{ first $ }}{{ $key }} {{ toJson $value }}
+{{- end }}
+{{- end }}
+{{- end }}
+
 {{/* The fields that all pods share. Arguments: the root context, the values of the pods, and the component. */}}
 {{- define "pinfold.pod" -}}
 {{- $values := (first .).Values }}
@@ -70,6 +84,8 @@ topologySpreadConstraints:
     whenUnsatisfiable: {{ if $own.requireZones }}DoNotSchedule{{ else }}ScheduleAnyway{{ end }}
     labelSelector:
       matchLabels: {{ include "pinfold.labels" . }}
+      matchExpressions:
+        - {key: pinfold/group, operator: {{ with $own.group }}In, values: [{{ quote . }}]{{ else }}DoesNotExist{{ end }}}
 affinity:
   podAntiAffinity:
     preferredDuringSchedulingIgnoredDuringExecution:

@@ -20,7 +20,11 @@ gateway.listen: 0.0.0.0:8080
 gateway.plaintext: true
 {{- end }}
 {{- end }}
-{{- with include "pinfold.storageSets" . | fromJson | keys | sortAlpha | first }}
+{{- $running := list }}
+{{- range $name, $own := include "pinfold.storageSets" . | fromJson }}
+{{- if $own.replicas }}{{ $running = append $running $name }}{{ end }}
+{{- end }}
+{{- with first $running }}
 ipfs.add-api: http://{{ . }}-0.{{ $.Release.Name }}-storage.{{ include "pinfold.domain" $ }}:5001
 ipfs.add-authorization-file: kubo.token
 {{- end }}
@@ -54,8 +58,13 @@ backup.content.to: {{ print . "/content" | quote }}
 {{- end }}
 
 {{- $config := include "pinfold.config" . | fromYaml }}
-{{- range include "pinfold.keys" (list "" .Values.config) | replace "backup.key-command" "backup.key-file" | splitList " " }}
-{{- $_ := unset $config . }}
+{{- $seen := dict }}
+{{- range include "pinfold.keys" (list "" .Values.config) | splitList " " }}
+{{- if hasKey $seen . }}
+{{- fail (print "config has the key " . " in both nested and dotted form: use one form; in --set, write a dot in a key as \\.") }}
+{{- end }}
+{{- $_ := set $seen . true }}
+{{- $_ := unset $config (replace "backup.key-command" "backup.key-file" .) }}
 {{- end }}
 {{- range $key, $value := .Values.config }}
 {{- $_ := set $config $key $value }}

@@ -2,6 +2,7 @@
 {{- $sets := include "pinfold.storageSets" . | fromJson }}
 {{- $swarm := .Values.swarm | default dict }}
 {{- $announce := $swarm.announce | default dict }}
+{{- $unknown := deepCopy $announce }}
 {{- range $name, $own := $sets }}
 {{- if gt (len $name) 52 }}
 {{- fail (print $name " has more than 52 characters: shorten the name of the release or the group") }}
@@ -14,6 +15,7 @@
 {{- $pods := list }}
 {{- range until (int $own.replicas) }}
 {{- $pods = append $pods (print $name "-" .) }}
+{{- $_ := unset $unknown (last $pods) }}
 {{- end }}
 ---
 apiVersion: apps/v1
@@ -59,9 +61,7 @@ spec:
             - name: KUBO_CONFIG
               value: |
                 Datastore.StorageMax "{{ $own.size }}B"
-                {{- range $key, $value := $.Values.kubo.config }}
-                {{ $key }} {{ toJson $value }}
-                {{- end }}
+                {{- include "pinfold.kuboConfig" (list "" $.Values.kubo.config) | replace "\n" "\n                " }}
           ports:
             - {name: swarm, containerPort: 4001}
             - {name: swarm-udp, containerPort: 4001, protocol: UDP}
@@ -142,6 +142,9 @@ spec:
     - {name: swarm-udp, port: 4001, targetPort: swarm-udp, protocol: UDP}
 {{- end }}
 {{- end }}
+{{- end }}
+{{- with keys $unknown }}
+{{- fail (print "swarm.announce names no storage pod: " (sortAlpha . | join ", ")) }}
 {{- end }}
 {{- if $sets }}
 ---

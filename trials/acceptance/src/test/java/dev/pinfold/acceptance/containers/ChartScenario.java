@@ -90,10 +90,18 @@ final class ChartScenario {
     assertRejected("members", install("wrong", "members=2"));
     assertRejected("document", install("wrong", "document.enabled=true"));
     assertRejected("needs backup.existingSecret", install("wrong", "backup.existingSecret="));
+    assertRejected(
+        "gc.watermark in both",
+        install("wrong", "config.gc.watermark=70,'config.gc\\.watermark=60'"));
+    assertRejected("no storage pod: typo", install("wrong", "swarm.announce.typo={/dns4/a/tcp/1}"));
   }
 
   private void runSingleServer() throws Exception {
-    install("one", "storage.replicas=1,podSecurityContext.runAsUser=12345,config.gc.watermark=70")
+    // Kubo does not start if a nested key replaces its whole section Datastore.
+    install(
+            "one",
+            "storage.replicas=1,podSecurityContext.runAsUser=12345,config.gc.watermark=70,"
+                + "kubo.config.Datastore.BloomFilterSize=1048576")
         .orFail();
     pods.awaitRollout();
     awaitServed(Content.pin(pods.container("one-server-0")), "one", 1);
