@@ -69,8 +69,8 @@ public abstract class Database implements AutoCloseable {
   /// Opens the database in `directory`. One that has lost anything that was synced is refused.
   ///
   /// @throws ProblemException `directory_in_use`, `directory_unwritable`, `database_not_found`,
-  ///     `format_newer`, `log_damaged` (see [#recover]), `storage_corrupt`, `disk_full`,
-  ///     `storage_failed`
+  ///   `format_newer`, `log_damaged` (see [#recover]), `storage_corrupt`, `disk_full`,
+  ///   `storage_failed`
   public static Database open(Path directory, DatabaseOptions options) {
     return open(directory, options, 0);
   }
@@ -119,7 +119,7 @@ public abstract class Database implements AutoCloseable {
   /// kept, and all later ones are lost. The damaged files are renamed and remain in the directory.
   ///
   /// @throws ProblemException `database_not_found`, `directory_in_use`, or `storage_corrupt` if
-  ///     files other than the log are damaged, in which case you must restore a backup
+  ///   files other than the log are damaged, in which case you must restore a backup
   public static Recovery recover(Path directory) {
     verifyIn(directory);
     return Store.recover(directory);
@@ -128,6 +128,12 @@ public abstract class Database implements AutoCloseable {
   /// Returns whether `directory` contains a database, even one that is open or damaged.
   public static boolean isIn(Path directory) {
     return Store.isIn(directory);
+  }
+
+  /// Returns whether the database in `directory` has been opened with a journal for readers.
+  /// Opening it without one discards the entries that they have not read.
+  public static boolean keepsJournal(Path directory) {
+    return Store.keepsJournal(directory);
   }
 
   /// The collection of that name. Its first document creates it.
@@ -192,7 +198,7 @@ public abstract class Database implements AutoCloseable {
   ///
   /// @param label its purpose, for lists of locks
   /// @throws ProblemException `transaction_restarted`, `lock_timeout`, and what the body throws:
-  ///     nothing is written then
+  ///   nothing is written then
   public abstract <T extends @Nullable Object> T transact(
       String label, Access access, Durability wanted, Function<DatabaseTransaction, T> body);
 
@@ -258,7 +264,7 @@ public abstract class Database implements AutoCloseable {
   /// this. The upgrade is permanent, and earlier releases reject the database afterwards.
   ///
   /// @return false on a follower, and on a leader whose cluster still writes format 4; nothing
-  ///     changes then
+  ///   changes then
   public boolean upgradeFormat() {
     return engine().upgradeFormat();
   }
@@ -269,7 +275,7 @@ public abstract class Database implements AutoCloseable {
   /// on shards, whose leaders repair them.
   ///
   /// @param invalidate runs first if a repair is due, to mark the caller's own derived data as
-  ///     stale
+  ///   stale
   public void repairAfterRollback(Runnable invalidate) {
     if (!isSharded() && IndexRepair.isDue(engine())) {
       invalidate.run();
@@ -293,9 +299,9 @@ public abstract class Database implements AutoCloseable {
   /// See [dev.pinfold.documents.storage.Replay].
   ///
   /// @param after [dev.pinfold.documents.storage.Replay#last] of a checkpoint, or the last entry
-  ///     that was read
+  ///   that was read
   /// @throws ProblemException `journal_gone` if it is not kept: see [#open(Path, DatabaseOptions,
-  ///     long)]
+  ///   long)]
   public JournalReader journal(Envelope after) {
     return engine().store().journal(after);
   }
@@ -309,7 +315,7 @@ public abstract class Database implements AutoCloseable {
   /// Pass 0 to start at the first retained commit.
   ///
   /// @throws ProblemException `changes_gone` if the commits after `after` are no longer retained,
-  ///     or if that commit was lost or rolled back
+  ///   or if that commit was lost or rolled back
   public List<CommittedChanges> changes(long after, int max) {
     return engine().changes(after, max);
   }
@@ -330,7 +336,7 @@ public abstract class Database implements AutoCloseable {
   /// Returns a reader that starts after the last commit before a time.
   ///
   /// @throws ProblemException `changes_gone` if the commits since then are no longer retained, or
-  ///     if shards have been split or merged since then
+  ///   if shards have been split or merged since then
   public ChangeReader changeReader(Instant since) {
     return LocalChangeReader.since(this, since);
   }
@@ -369,7 +375,7 @@ public abstract class Database implements AutoCloseable {
   ///
   /// @param body must not write to this database, and should be short
   /// @throws ProblemException `engine_failed` if an earlier write failed, `storage_failed`,
-  ///     `disk_full`, and what the body throws
+  ///   `disk_full`, and what the body throws
   /// @throws IllegalStateException if the body writes, or pauses
   public <T extends @Nullable Object> T pause(LongFunction<T> body) {
     engine().store().flush();

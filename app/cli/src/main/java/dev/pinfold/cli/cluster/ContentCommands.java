@@ -21,6 +21,7 @@ import dev.pinfold.node.backup.Archives;
 import dev.pinfold.node.config.NodeConfig;
 import dev.pinfold.node.config.ShardsConfig;
 import dev.pinfold.shards.Cluster;
+import dev.pinfold.volumes.offline.OfflineDatabase;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.LinkedHashMap;
@@ -293,7 +294,8 @@ final class ContentCommands {
 
     @Override
     String run(NodeConfig config, Cluster cluster, DocumentBackup backup) {
-      try (Database from = Database.open(directory, DatabaseOptions.DEFAULT.existingOnly())) {
+      try (Database from =
+          OfflineDatabase.open(directory, DatabaseOptions.DEFAULT.existingOnly())) {
         return cluster.fill(again, shards -> backup.copy(from, shards, Catalog::idInCopy))
             + " documents loaded";
       }

@@ -13,6 +13,7 @@ import dev.pinfold.documents.Collection;
 import dev.pinfold.documents.Database;
 import dev.pinfold.documents.DatabaseOptions;
 import dev.pinfold.node.config.NodeConfig;
+import dev.pinfold.volumes.offline.OfflineDatabase;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -93,7 +94,7 @@ abstract class DatabaseAction implements Callable<Integer> {
     long deadline = System.nanoTime() + Duration.ofSeconds(Math.max(0, waitSeconds)).toNanos();
     while (true) {
       try {
-        return Database.open(directory(), options);
+        return OfflineDatabase.open(directory(), options);
       } catch (ProblemException e) {
         if (!e.problem().code().equals(ErrorCodes.DIRECTORY_IN_USE)
             || System.nanoTime() >= deadline) {

@@ -89,7 +89,7 @@ public final class Store implements Tables, AutoCloseable {
   /// Opens the database in `directory`, and creates it if it does not exist.
   ///
   /// @throws ProblemException `directory_in_use`, `directory_unwritable`, `log_damaged`,
-  ///     `storage_corrupt`, `disk_full`, `storage_failed`
+  ///   `storage_corrupt`, `disk_full`, `storage_failed`
   public Store(Path directory, StoreOptions options) {
     this(directory, options, 0);
   }
@@ -161,6 +161,11 @@ public final class Store implements Tables, AutoCloseable {
   /// Whether a directory has the files of a database, open or not, even if some are missing.
   public static boolean isIn(Path directory) {
     return CurrentManifest.isIn(directory);
+  }
+
+  /// Returns whether the database has been opened with a journal for readers.
+  public static boolean keepsJournal(Path directory) {
+    return Files.isDirectory(KeptLogs.folder(directory));
   }
 
   /// Discards the log after the point of damage, so that the database opens. Damaged files are

@@ -6,6 +6,7 @@ import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.Database;
 import dev.pinfold.documents.DatabaseOptions;
+import dev.pinfold.volumes.offline.OfflineDatabase;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
@@ -58,7 +59,8 @@ final class ClosedDatabase implements AutoCloseable {
   ///
   /// @throws ProblemException `directory_in_use`
   static @Nullable Long sequence(Path directory) {
-    try (Database database = Database.open(directory, DatabaseOptions.DEFAULT.existingOnly())) {
+    try (Database database =
+        OfflineDatabase.open(directory, DatabaseOptions.DEFAULT.existingOnly())) {
       return database.sequence();
     } catch (ProblemException e) {
       if (e.problem().code().equals(ErrorCodes.DIRECTORY_IN_USE)) {

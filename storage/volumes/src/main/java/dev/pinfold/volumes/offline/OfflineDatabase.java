@@ -9,7 +9,19 @@ import java.util.function.Function;
 /// Opens the database of a stopped server, which may be standalone or a Raft member.
 public final class OfflineDatabase {
 
+  /// The default of a server.
+  private static final long JOURNAL_BYTES = 4L << 30;
+
   private OfflineDatabase() {}
+
+  /// Opens a standalone database, and keeps the journal with which its backup continues.
+  public static Database open(Path directory, DatabaseOptions options) {
+    return Database.open(directory, options, journalBytes(directory));
+  }
+
+  private static long journalBytes(Path directory) {
+    return Database.keepsJournal(directory) ? JOURNAL_BYTES : 0;
+  }
 
   /// Like [#read(Path, DatabaseOptions, Function)], with the default options.
   public static <T> T read(Path directory, Function<Database, T> body) {
@@ -21,11 +33,11 @@ public final class OfflineDatabase {
   /// @throws dev.pinfold.base.ProblemException `directory_in_use`, `database_not_found`
   public static <T> T read(Path directory, DatabaseOptions options, Function<Database, T> body) {
     if (Replica.isIn(directory) && Database.isIn(directory)) {
-      try (Replica replica = new Replica(directory, options, 0)) {
+      try (Replica replica = new Replica(directory, options, journalBytes(directory))) {
         return body.apply(replica.reader());
       }
     }
-    try (Database database = Database.open(directory, options.existingOnly())) {
+    try (Database database = open(directory, options.existingOnly())) {
       return body.apply(database);
     }
   }
