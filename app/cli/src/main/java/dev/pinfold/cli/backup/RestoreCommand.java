@@ -26,6 +26,7 @@ import dev.pinfold.node.backup.BackupRestore;
 import dev.pinfold.node.backup.DocumentRestore;
 import dev.pinfold.node.backup.ExportRestore;
 import dev.pinfold.node.config.NodeConfig;
+import dev.pinfold.node.config.PrivateFiles;
 import dev.pinfold.node.config.value.StoreKind;
 import dev.pinfold.node.documents.DocumentStore;
 import dev.pinfold.pinbackup.ExportTrial;
@@ -139,6 +140,9 @@ public final class RestoreCommand extends ClientCommand {
     }
     Moment moment = when.moment(common);
     NodeConfig config = archive.read(common, place);
+    if (place == null && pins.isEmpty()) {
+      requireDataOwner(config);
+    }
     Share share =
         shares.share(
             config.store() == StoreKind.CQL && pins.isEmpty() && !"documents".equals(only));
@@ -157,6 +161,17 @@ public final class RestoreCommand extends ClientCommand {
     }
     try (Archive opened = Archives.open(Objects.requireNonNull(config.backup()))) {
       return restorePins(config, opened, moment);
+    }
+  }
+
+  /// The restored files go to the owner of the data directory, which may have been lost with them.
+  private void requireDataOwner(NodeConfig config) throws IOException {
+    if (!archive.node.overrides().containsKey("data")
+        && PrivateFiles.isDataLeftToRoot(archive.node.file(), config.data())) {
+      throw common.usage(
+          "root would own the restored store; first run \"install -d -m 700 -o USER "
+              + config.data()
+              + "\" for the server's user, or name the directory with --data if the server runs as root");
     }
   }
 
@@ -395,13 +410,15 @@ public final class RestoreCommand extends ClientCommand {
                   NextStep.DETAIL,
                   "use --from for a backup location and --data for a new data directory"));
     }
+    NodeConfig config = archive.node.read();
+    requireDataOwner(config);
     common.interruption().watch();
     Output output = common.output();
     try (Input in = common.open(file);
         Progress progress = output.progress("lines", in.size())) {
       StateImport.Restored restored =
           Restore.run(
-              archive.node.read(),
+              config,
               in,
               copy.role(),
               lines -> {

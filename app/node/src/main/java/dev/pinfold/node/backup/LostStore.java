@@ -18,6 +18,8 @@ import dev.pinfold.node.store.UnfinishedRestore;
 import dev.pinfold.pinbackup.DocumentArchive;
 import dev.pinfold.pins.records.RecordKind;
 import dev.pinfold.pins.service.Services;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.slf4j.LoggerFactory;
@@ -29,7 +31,10 @@ record LostStore(NodeConfig config, BackupConfig backup) {
 
   /// Runs before a standalone server creates its pin database.
   void requireDatabase() {
-    if (config.store() == StoreKind.EMBEDDED && !Database.isIn(config.databaseDirectory())) {
+    Path database = config.databaseDirectory();
+    // If this user may not look, opening the database reports that.
+    boolean visible = Files.notExists(database) || Files.isReadable(database);
+    if (config.store() == StoreKind.EMBEDDED && visible && !Database.isIn(database)) {
       Backends.requireNoBulkLoad(config);
       UnfinishedRestore.requireNone(config);
       rejectIf(
@@ -89,8 +94,8 @@ record LostStore(NodeConfig config, BackupConfig backup) {
     }
   }
 
-  /// Runs before a server creates its document database. An operator who has just restored the
-  /// pins without the documents has already decided.
+  /// Runs before a server creates its document database. An operator who has just restored the pins
+  /// without the documents has already decided.
   void requireDocuments(Store store) {
     if (config.mongodb().enabled()
         && config.shards() == null
@@ -99,10 +104,8 @@ record LostStore(NodeConfig config, BackupConfig backup) {
       UnfinishedDocuments.requireNone(config);
       rejectIf(
           () ->
-              inArchive(
-                  archive ->
-                      isOf(store, archive)
-                          && !DocumentArchive.LOCAL.in(archive).timeline().isEmpty()),
+              inArchive(archive ->
+                  isOf(store, archive) && !DocumentArchive.LOCAL.in(archive).timeline().isEmpty()),
           "the server does not start without its documents, because "
               + DocumentStore.localDirectory(config)
               + " has none and "

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Checks the permissions of files that must be private: secrets, and the database with all owners'
 /// names and metadata.
@@ -38,6 +39,21 @@ public final class PrivateFiles {
       open.add(new Open(database, "chmod 700 " + database));
     }
     return open;
+  }
+
+  /// Returns whether root would own the data, although root shares the configuration with a group.
+  /// That is the layout of a service with its own user.
+  public static boolean isDataLeftToRoot(@Nullable Path configuration, Path data)
+      throws IOException {
+    Path existing = data.toAbsolutePath();
+    while (Files.notExists(existing) && existing.getParent() != null) {
+      existing = existing.getParent();
+    }
+    return configuration != null
+        && "root".equals(System.getProperty("user.name"))
+        && Files.getAttribute(configuration, "unix:uid").equals(0)
+        && !Files.getAttribute(configuration, "unix:gid").equals(0)
+        && Files.getAttribute(existing, "unix:uid").equals(0);
   }
 
   /// A file that other users can access.

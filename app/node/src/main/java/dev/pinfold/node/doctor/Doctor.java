@@ -59,7 +59,7 @@ public final class Doctor {
     findings.add(Finding.ok("configuration", sources(file, environment, overrides)));
     List<Path> files = new ArrayList<>(Stream.ofNullable(file).toList());
     NodeConfig.files(file, environment, overrides).values().forEach(files::addAll);
-    findings.addAll(ServiceUserCheck.examine(user, config, files));
+    findings.addAll(ServiceUserCheck.examine(user, file, config, files));
     findings.addAll(examine(config));
     return findings;
   }

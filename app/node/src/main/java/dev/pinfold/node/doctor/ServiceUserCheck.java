@@ -2,6 +2,7 @@ package dev.pinfold.node.doctor;
 
 import dev.pinfold.base.Disk;
 import dev.pinfold.node.config.NodeConfig;
+import dev.pinfold.node.config.PrivateFiles;
 import dev.pinfold.replication.link.MutualTls;
 import java.io.BufferedReader;
 import java.io.File;
@@ -43,9 +44,19 @@ final class ServiceUserCheck {
   /// @param named the service's user; if null and the caller is root, the owner of the data
   ///   directory
   /// @param files the configuration file and the files that it names
-  static List<Finding> examine(@Nullable String named, NodeConfig config, List<Path> files) {
+  static List<Finding> examine(
+      @Nullable String named, @Nullable Path configuration, NodeConfig config, List<Path> files) {
     String caller = System.getProperty("user.name");
     try {
+      if (named == null && PrivateFiles.isDataLeftToRoot(configuration, config.data())) {
+        return List.of(
+            Finding.warning(
+                SUBJECT,
+                "only root can write "
+                    + config.data()
+                    + ", but another group reads the configuration",
+                "give the directory to the server's user, or name that user with --user"));
+      }
       String user =
           named != null
               ? named
@@ -110,7 +121,10 @@ final class ServiceUserCheck {
     return Finding.failed(
         SUBJECT,
         user + " cannot " + String.join(", ", denied),
-        "run `chown -R " + user + "` on them, and let that user enter their parent directories");
+        "run `chown -R "
+            + user
+            + "` on the directories, let that user's group read the other files, and let that user"
+            + " enter their parent directories");
   }
 
   private static Stream<Path> mutualTls(NodeConfig config) {
