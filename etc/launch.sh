@@ -32,6 +32,8 @@ upgrade_picocli() {
 # creates the cache named $3 from the training run $4, unless it is current.
 archive_classes() (
   folder=$(cd "$2" && pwd) java_home=$(cd "$1" && pwd)
+  # The cache has no secrets, and serves all users of the installation.
+  umask 022
   exec 9>"$folder/.classes-lock"
   # If two commands start together, one creates the cache and the other runs without it.
   if command -v flock >/dev/null && ! flock -n 9; then exit; fi
