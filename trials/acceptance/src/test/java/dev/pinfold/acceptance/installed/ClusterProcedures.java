@@ -78,7 +78,8 @@ final class ClusterProcedures {
     for (String name : DebianSite.SERVERS.subList(0, 3)) {
       provision(name, true);
     }
-    members.firstEntry().getValue().run("install -d -o pinfold /mnt/backup/pinfold");
+    // The last release writes directly into the share.
+    members.firstEntry().getValue().run("chown pinfold /mnt/backup");
     startAll(serviceRecipe());
     operator.startAgent(
         admin,
@@ -120,9 +121,10 @@ final class ClusterProcedures {
   private void rollingUpgrade() throws Exception {
     Guide guide = upgrading("Rolling upgrade of a replicated cluster");
     admin.run(guide.inline("backup verify"));
+    String status = guide.next("cluster status");
     for (Host member : members.values()) {
       Operator.install(member, false);
-      member.await("PINFOLD_PROFILES=/etc/pinfold/profiles.yaml " + guide.inline("cluster status"));
+      admin.await(status.replace("HOST", DebianSite.address(member.name())));
       operator.pin(admin);
     }
     Operator.install(admin, false);

@@ -65,7 +65,7 @@ final class DebianSite implements AutoCloseable {
 
     /// Repeats a script until it succeeds.
     void await(String script) throws Exception {
-      Poll.every(2_000, Await.LIMIT)
+      Poll.every(5_000, Await.LIMIT)
           .until(
               name + ": " + script,
               () -> run("if " + script + "; then echo succeeded; fi"),

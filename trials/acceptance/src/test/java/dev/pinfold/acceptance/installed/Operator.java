@@ -2,7 +2,6 @@ package dev.pinfold.acceptance.installed;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.pinfold.acceptance.fixtures.Await;
 import dev.pinfold.acceptance.fixtures.Folders;
@@ -90,13 +89,14 @@ final class Operator {
   /// Runs the check of the configuration, and looks for files that the service cannot use.
   static void checkFiles(Host server) throws Exception {
     server.run(filled(upgrading("Verify the upgrade").inline("pinfold doctor")));
-    assertEquals("", server.run("find /var/lib/pinfold /mnt/backup/pinfold ! -user pinfold"));
+    assertEquals("", server.run("find /var/lib/pinfold /mnt/backup/* ! -user pinfold"));
   }
 
-  /// Checks that the installed release does not open the upgraded store.
+  /// Checks that the installed release rejects the upgraded store. A single server then exits,
+  /// while a member keeps running outside its cluster.
   static void assertRejectsStore(Host server) throws Exception {
-    String output =
-        server.run("! runuser -u pinfold -- pinfold db check --json --db /var/lib/pinfold/pins");
-    assertTrue(output.contains("format_newer"), output);
+    server.run("systemctl start pinfold || true");
+    server.await("tail -n 20 /var/log/units/pinfold.log | grep 'but this version supports'");
+    server.run("systemctl stop pinfold");
   }
 }
