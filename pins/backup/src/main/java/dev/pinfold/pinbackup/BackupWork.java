@@ -2,6 +2,7 @@ package dev.pinfold.pinbackup;
 
 import dev.pinfold.backup.Archive;
 import dev.pinfold.backup.Archiver;
+import dev.pinfold.backup.Lease;
 import dev.pinfold.backup.Pruning;
 import dev.pinfold.base.Backoff;
 import dev.pinfold.pins.clock.ConfirmedClock;
@@ -219,7 +220,26 @@ public final class BackupWork implements RunningBackup {
       LOG.warn("backup: the last changes will be archived after the next startup: {}", failure);
       journal.cancel();
       journal.await(SECOND);
+      shortenLease();
     }
     beside.forEach(chore -> chore.await(PATIENCE));
+  }
+
+  /// The lease was not released, as when all shard nodes stop together. After a return to release
+  /// 1.0.0, a standing grant would block the backup for its whole length.
+  private void shortenLease() {
+    BackupTask.Step shorten =
+        () -> {
+          String failure = BackupTask.attempt(() -> Lease.shorten(archive, clock));
+          if (failure != null) {
+            LOG.debug("backup: cannot shorten the lease: {}", failure);
+          }
+        };
+    BackupTask task = new BackupTask("lease", SECOND, SECOND, shorten, shorten);
+    task.finish();
+    task.start();
+    if (!task.await(SECOND.multipliedBy(2))) {
+      task.cancel();
+    }
   }
 }

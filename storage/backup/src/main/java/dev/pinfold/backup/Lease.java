@@ -91,6 +91,15 @@ public final class Lease {
     }
   }
 
+  /// Shortens a standing grant to the normal length. Any thread or process may do so.
+  public static void shorten(Archive archive, InstantSource clock) {
+    Lease watch = new Lease(archive, "", Duration.ZERO, clock);
+    Grant grant = watch.current();
+    if (grant != null) {
+      boolean _ = watch.contest(grant);
+    }
+  }
+
   /// Acquires the lease or keeps it, with as few requests as possible. See [#take].
   boolean keep(Runnable beforeTaking) {
     long now = clock.millis();

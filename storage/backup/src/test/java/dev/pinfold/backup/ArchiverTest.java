@@ -222,6 +222,15 @@ class ArchiverTest extends WithLedger {
     }
   }
 
+  @Test
+  void shorten_standingGrant_endsAfterTheNormalLength() throws Exception {
+    idle();
+    Lease reader = new Lease(ledger.archive, "reader", Ledger.LEASE, ledger.clock);
+    assertTrue(reader.current().length() > Ledger.LEASE.toMillis());
+    Lease.shorten(ledger.archive, ledger.clock);
+    assertTrue(reader.current().until() <= ledger.clock.millis() + Ledger.LEASE.toMillis());
+  }
+
   private void idle() throws Exception {
     ledger.begin();
     stepAfterHalfALease();
