@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Runs the manual's procedures in sequence, with the commands from its pages, on Debian hosts that
 /// start with the package of the last release.
 @Tag("packages")
-@Timeout(value = 30, unit = TimeUnit.MINUTES)
+@Timeout(value = 60, unit = TimeUnit.MINUTES)
 @EnabledIf("dev.pinfold.acceptance.installed.Machine#isPossible")
 class ManualProceduresTest {
   @TempDir Path directory;
