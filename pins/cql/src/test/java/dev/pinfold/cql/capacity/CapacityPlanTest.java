@@ -213,6 +213,7 @@ class CapacityPlanTest {
                 "backup-*",
                 "backup-bases",
                 "backup-journal",
+                "backup-lease",
                 "backup-members",
                 "backup-verification",
                 "certificates",
