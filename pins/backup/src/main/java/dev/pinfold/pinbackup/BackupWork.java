@@ -12,6 +12,9 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -228,18 +231,12 @@ public final class BackupWork implements RunningBackup {
   /// The lease was not released, as when all shard nodes stop together. After a return to release
   /// 1.0.0, a standing grant would block the backup for its whole length.
   private void shortenLease() {
-    BackupTask.Step shorten =
-        () -> {
-          String failure = BackupTask.attempt(() -> Lease.shorten(archive, clock));
-          if (failure != null) {
-            LOG.debug("backup: cannot shorten the lease: {}", failure);
-          }
-        };
-    BackupTask task = new BackupTask("lease", SECOND, SECOND, shorten, shorten);
-    task.finish();
-    task.start();
-    if (!task.await(SECOND.multipliedBy(2))) {
-      task.cancel();
+    try {
+      CompletableFuture.runAsync(() -> Lease.shorten(archive, clock), Thread::startVirtualThread)
+          .orTimeout(2, TimeUnit.SECONDS)
+          .join();
+    } catch (CompletionException e) {
+      LOG.debug("backup: cannot shorten the lease", e);
     }
   }
 }

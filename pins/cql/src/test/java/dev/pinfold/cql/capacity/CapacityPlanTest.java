@@ -213,7 +213,6 @@ class CapacityPlanTest {
                 "backup-*",
                 "backup-bases",
                 "backup-journal",
-                "backup-lease",
                 "backup-members",
                 "backup-verification",
                 "certificates",
