@@ -105,6 +105,15 @@ public final class Disk {
     makeDirectory(directory);
   }
 
+  /// Returns the absolute form of a path, or of its closest ancestor that exists.
+  public static Path closestExisting(Path path) {
+    Path place = path.toAbsolutePath();
+    while (!Files.exists(place) && place.getParent() != null) {
+      place = place.getParent();
+    }
+    return place;
+  }
+
   /// Locks a file until its channel closes. Returns false if this or another process has the lock.
   public static boolean tryLock(FileChannel channel) throws IOException {
     try {

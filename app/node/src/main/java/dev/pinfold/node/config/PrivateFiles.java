@@ -1,5 +1,6 @@
 package dev.pinfold.node.config;
 
+import dev.pinfold.base.Disk;
 import dev.pinfold.base.SecretPermissions;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -45,15 +46,11 @@ public final class PrivateFiles {
   /// That is the layout of a service with its own user.
   public static boolean isDataLeftToRoot(@Nullable Path configuration, Path data)
       throws IOException {
-    Path existing = data.toAbsolutePath();
-    while (Files.notExists(existing) && existing.getParent() != null) {
-      existing = existing.getParent();
-    }
     return configuration != null
         && "root".equals(System.getProperty("user.name"))
         && Files.getAttribute(configuration, "unix:uid").equals(0)
         && !Files.getAttribute(configuration, "unix:gid").equals(0)
-        && Files.getAttribute(existing, "unix:uid").equals(0);
+        && Files.getAttribute(Disk.closestExisting(data), "unix:uid").equals(0);
   }
 
   /// A file that other users can access.

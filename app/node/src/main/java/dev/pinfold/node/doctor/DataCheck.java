@@ -1,5 +1,6 @@
 package dev.pinfold.node.doctor;
 
+import dev.pinfold.base.Disk;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
@@ -10,11 +11,9 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import org.jspecify.annotations.Nullable;
 
-/// Checks that the data directory is usable.
-/// Never run this in the process that has the database open: probing the lock file would release
-/// the lock.
+/// Checks that the data directory is usable. Never run this in the process that has the database
+/// open: probing the lock file would release the lock.
 final class DataCheck {
 
   private static final String SUBJECT = "data directory";
@@ -26,13 +25,11 @@ final class DataCheck {
   /// @param running whether a Pinfold server is running on this configuration's listeners
   static List<Finding> examine(Path data, Path database, boolean running) {
     List<Finding> findings = new ArrayList<>();
-    Path existing = existing(data.toAbsolutePath());
-    if (existing == null || !Files.isDirectory(existing)) {
+    Path existing = Disk.closestExisting(data);
+    if (!Files.isDirectory(existing)) {
       findings.add(
           Finding.failed(
-              SUBJECT,
-              (existing == null ? data : existing) + " is not a directory",
-              "set the key `data` to a directory"));
+              SUBJECT, existing + " is not a directory", "set the key `data` to a directory"));
       return findings;
     }
     findings.add(writable(data, existing));
@@ -41,15 +38,6 @@ final class DataCheck {
     }
     findings.add(space(existing));
     return findings;
-  }
-
-  /// Returns the path or its closest existing ancestor.
-  static @Nullable Path existing(Path data) {
-    Path place = data;
-    while (place != null && !Files.exists(place)) {
-      place = place.getParent();
-    }
-    return place;
   }
 
   private static Finding writable(Path data, Path existing) {

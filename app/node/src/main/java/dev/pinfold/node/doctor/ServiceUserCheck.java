@@ -14,7 +14,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -60,7 +59,9 @@ final class ServiceUserCheck {
       String user =
           named != null
               ? named
-              : caller.equals(ROOT) ? Files.getOwner(existing(config.data())).getName() : caller;
+              : caller.equals(ROOT)
+                  ? Files.getOwner(Disk.closestExisting(config.data())).getName()
+                  : caller;
       if (user.equals(caller)) {
         ServiceUserCheck own = new ServiceUserCheck(user, List.of());
         List<String> denied = caller.equals(ROOT) ? List.of() : own.unusable(config);
@@ -106,7 +107,7 @@ final class ServiceUserCheck {
         denied.add("read " + file);
       }
     }
-    Path data = existing(config.data());
+    Path data = Disk.closestExisting(config.data());
     if (!passes("-w", data)) {
       denied.add("write " + data);
     } else {
@@ -170,10 +171,6 @@ final class ServiceUserCheck {
     try (InputStream output = find.getInputStream()) {
       return output.readAllBytes().length > 0;
     }
-  }
-
-  private static Path existing(Path path) {
-    return Objects.requireNonNull(DataCheck.existing(path.toAbsolutePath()));
   }
 
   private boolean passes(String test, Path path) throws IOException {
