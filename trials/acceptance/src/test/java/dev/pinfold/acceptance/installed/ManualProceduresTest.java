@@ -4,6 +4,7 @@ import dev.pinfold.acceptance.fixtures.LoopbackNamespace;
 import dev.pinfold.acceptance.fixtures.ReleasedBuild;
 import dev.pinfold.systems.Kubo;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -34,6 +35,6 @@ class ManualProceduresTest {
 
   @Test
   void cluster_upgradeReturnReplaceAndRestore_keepsAllPinsAndDocuments() throws Exception {
-    LoopbackNamespace.run(ClusterProcedures.class, directory);
+    LoopbackNamespace.run(ClusterProcedures.class, directory, Duration.ofHours(1));
   }
 }
