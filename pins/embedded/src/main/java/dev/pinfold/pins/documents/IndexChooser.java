@@ -15,8 +15,8 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Chooses the index for a query on an owner's requests. The order of preference is: rare statuses,
-/// the rarest metadata entry or tag, an exact name, rare priorities, and finally status and time.
+/// Chooses the index for a query on an owner's requests: that of the rarest condition among the
+/// exact name, the metadata entries, the tags, the priorities and the statuses.
 final class IndexChooser {
 
   /// The most conditions, beside the first, that are looked up in an index.
@@ -27,6 +27,9 @@ final class IndexChooser {
 
   /// So many requests of a status are few: reading all of them takes as long as some pages.
   private static final int FEW_MAX = 1_000;
+
+  /// Reading this number of documents is cheaper than filtering them with other indexes.
+  private static final int UNFILTERED_MAX = 8;
 
   private IndexChooser() {}
 
@@ -39,15 +42,6 @@ final class IndexChooser {
 
     IndexScan scan(ReadView view, int owner) {
       return view.entries(DocumentPinStore.REQUESTS, index).equal(owner).equal(values.toArray());
-    }
-
-    /// Requests that have it.
-    NewestFirstCursor newest(
-        ReadView view, RequestQuery query, NewestFirstCursor.@Nullable Place behind) {
-      return new NewestFirstCursor(
-          List.of(IndexChooser.newest(scan(view, query.owner()), query, behind)),
-          1 + values.size(),
-          behind);
     }
   }
 
@@ -68,30 +62,46 @@ final class IndexChooser {
   /// Entries that all requests of a query have, the newest first.
   static NewestFirstCursor open(
       ReadView view, RequestQuery query, NewestFirstCursor.@Nullable Place behind) {
-    List<Condition> conditions = conditions(query);
-    if (!conditions.isEmpty() && !hasRareStatuses(view, query)) {
-      Condition first = rarest(view, query.owner(), conditions);
-      NewestFirstCursor lead = first.newest(view, query, behind);
-      conditions.stream()
-          .filter(other -> !other.equals(first))
-          .limit(CONDITIONS_MAX)
-          .forEach(other -> lead.within(other.newest(view, query, behind)));
-      return lead;
+    List<List<Condition>> choices = choices(query);
+    long ofStatuses = requests(view, query.owner(), statuses(query));
+    boolean areFew = !query.statuses().isEmpty() && ofStatuses <= FEW_MAX;
+    List<Condition> lead =
+        areFew || choices.isEmpty()
+            ? ofStatuses(view, query.owner(), statuses(query))
+            : choices.getFirst();
+    if (areFew || choices.size() > 1) {
+      long least = areFew ? Math.min(ofStatuses, LOOK_MAX) : LOOK_MAX;
+      for (List<Condition> choice : choices) {
+        int entries = entries(view, query, choice, least);
+        if (entries < least) {
+          lead = choice;
+          least = entries;
+        }
+      }
+      if (least <= UNFILTERED_MAX) {
+        choices.clear();
+      }
     }
-    List<IndexCursor> cursors = new ArrayList<>();
-    for (Condition each : alternatives(view, query)) {
-      cursors.add(newest(each.scan(view, query.owner()), query, behind));
-    }
-    NewestFirstCursor lead = new NewestFirstCursor(cursors, 2, behind);
-    conditions.stream()
+    choices.remove(lead);
+    NewestFirstCursor cursor = newest(view, query, lead, behind);
+    choices.stream()
         .limit(CONDITIONS_MAX)
-        .forEach(other -> lead.within(other.newest(view, query, behind)));
-    return lead;
+        .forEach(other -> cursor.within(newest(view, query, other, behind)));
+    return cursor;
   }
 
-  private static boolean hasRareStatuses(ReadView view, RequestQuery query) {
-    return !query.statuses().isEmpty()
-        && requests(view, query.owner(), query.statuses()) <= FEW_MAX;
+  /// Counts up to `max` entries of some conditions in the period of a query.
+  private static int entries(
+      ReadView view, RequestQuery query, List<Condition> conditions, long max) {
+    int entries = 0;
+    for (IndexScan scan : scans(view, query, conditions)) {
+      try (IndexCursor cursor = scan.open()) {
+        while (entries < max && cursor.next()) {
+          entries++;
+        }
+      }
+    }
+    return entries;
   }
 
   /// How many requests of an owner have one of the statuses.
@@ -154,24 +164,23 @@ final class IndexChooser {
     return conditions.stream().map(each -> inTime(each.scan(view, query.owner()), query)).toList();
   }
 
-  /// Each request of a query without other conditions has one of these.
-  private static List<Condition> alternatives(ReadView view, RequestQuery query) {
+  /// Returns lists of alternatives, apart from the statuses. A match has an entry in each list.
+  private static List<List<Condition>> choices(RequestQuery query) {
+    List<List<Condition>> choices = new ArrayList<>();
     NameMatch name = query.name();
     if (name != null && name.kind() == NameMatch.Kind.WHOLE && !name.text().isEmpty()) {
-      return List.of(new Condition(PinIndexes.BY_NAME, List.of(NameMatch.lowerCase(name.text()))));
+      choices.add(
+          List.of(new Condition(PinIndexes.BY_NAME, List.of(NameMatch.lowerCase(name.text())))));
     }
-    List<Condition> alternatives = new ArrayList<>();
-    // Normal is what documents leave out.
+    conditions(query).forEach(condition -> choices.add(List.of(condition)));
+    // The index has no entries for the normal priority.
     if (!query.priorities().isEmpty() && !query.priorities().contains(Priority.NORMAL)) {
-      query
-          .priorities()
-          .forEach(
-              priority ->
-                  alternatives.add(
-                      new Condition(PinIndexes.BY_PRIORITY, List.of(priority.word()))));
-      return alternatives;
+      choices.add(
+          query.priorities().stream()
+              .map(priority -> new Condition(PinIndexes.BY_PRIORITY, List.of(priority.word())))
+              .toList());
     }
-    return ofStatuses(view, query.owner(), statuses(query));
+    return choices;
   }
 
   private static List<Condition> ofStatuses(ReadView view, int owner, Set<PinStatus> statuses) {
@@ -186,10 +195,19 @@ final class IndexChooser {
     return alternatives;
   }
 
-  private static IndexCursor newest(
-      IndexScan scan, RequestQuery query, NewestFirstCursor.@Nullable Place behind) {
-    IndexScan bounded = inTime(scan, query);
-    return (behind == null ? bounded : bounded.atMost(behind.created())).descending().open();
+  /// Merges the entries of conditions on one index.
+  private static NewestFirstCursor newest(
+      ReadView view,
+      RequestQuery query,
+      List<Condition> alternatives,
+      NewestFirstCursor.@Nullable Place behind) {
+    return new NewestFirstCursor(
+        scans(view, query, alternatives).stream()
+            .map(
+                scan -> (behind == null ? scan : scan.atMost(behind.created())).descending().open())
+            .toList(),
+        1 + (alternatives.isEmpty() ? 0 : alternatives.getFirst().values().size()),
+        behind);
   }
 
   private static IndexScan inTime(IndexScan scan, RequestQuery query) {
@@ -207,27 +225,5 @@ final class IndexChooser {
               : bounded.atMost(millis);
     }
     return bounded;
-  }
-
-  /// The rarest condition, as far as the first entries of each show.
-  private static Condition rarest(ReadView view, int owner, List<Condition> conditions) {
-    Condition best = conditions.getFirst();
-    if (conditions.size() == 1) {
-      return best;
-    }
-    int least = Integer.MAX_VALUE;
-    for (Condition condition : conditions) {
-      int entries = 0;
-      try (IndexCursor cursor = condition.scan(view, owner).open()) {
-        while (entries < Math.min(LOOK_MAX, least) && cursor.next()) {
-          entries++;
-        }
-      }
-      if (entries < least) {
-        best = condition;
-        least = entries;
-      }
-    }
-    return best;
   }
 }

@@ -39,9 +39,14 @@ class ManyRequestsTest {
     return all;
   }
 
+  private static RequestQuery.NameMatch exactly(String name) {
+    return new RequestQuery.NameMatch(name, RequestQuery.NameMatch.Kind.WHOLE, false);
+  }
+
   private static Wish wish(int n) {
     PinSpec.Builder spec =
         Stage.everywhere().toBuilder().metadata(Map.of("third", "" + n % 3, "rare", "" + n % 700));
+    spec.name(n % 2 == 0 ? "common" : "name" + n);
     return Wish.of(Stage.cid(n), spec.tags(n % 2 == 0 ? List.of("even") : List.of()).build(), true);
   }
 
@@ -73,6 +78,9 @@ class ManyRequestsTest {
                   .withMetadata(Map.of("third", "0"))
                   .withTags(Set.of("even"))
                   .withTimes(null, middle),
+              whole.withMetadata(Map.of("third", "0")).withName(exactly("name21")),
+              whole.withMetadata(Map.of("third", "0")).withName(exactly("common")),
+              whole.withMetadata(Map.of("rare", "6")).withName(exactly("common")),
               whole.withTimes(middle, null))) {
         for (Set<PinStatus> statuses :
             List.of(
