@@ -20,6 +20,14 @@ public sealed interface Filter {
     return new In(Matcher.ID, ids.stream().map(Literal::of).toList());
   }
 
+  /// Matches a pattern, and states its fixed prefix as a condition that an index can evaluate.
+  static Filter regex(Path path, TextPattern pattern) {
+    Filter regex = new Regex(path, pattern);
+    return pattern.prefix().isEmpty()
+        ? regex
+        : new And(List.of(new Prefix(path, pattern.prefix()), regex));
+  }
+
   /// Conjunction.
   record And(List<Filter> parts) implements Filter {}
 

@@ -87,30 +87,27 @@ public final class FilterParser {
     List<Filter> parts = new ArrayList<>();
     given
         .members()
-        .forEach(
-            (name, value) -> {
-              count();
-              switch (name) {
-                case "$and" -> parts.add(new Filter.And(filters(name, value, whole)));
-                case "$or" -> parts.add(new Filter.Or(filters(name, value, whole)));
-                case "$nor" ->
-                    parts.add(new Filter.Not(new Filter.Or(filters(name, value, whole))));
-                case "$expr" -> {
-                  if (!whole) {
-                    throw wrong(
-                        "$expr applies to whole documents and is not allowed in $elemMatch");
-                  }
-                  parts.add(ExpressionParser.parse(value));
-                }
-                case "$comment" -> {}
-                default -> {
-                  if (name.startsWith("$")) {
-                    throw notTaken(name);
-                  }
-                  parts.add(condition(Reach.checked(Path.parse(name)), value));
-                }
+        .forEach((name, value) -> {
+          count();
+          switch (name) {
+            case "$and" -> parts.add(new Filter.And(filters(name, value, whole)));
+            case "$or" -> parts.add(new Filter.Or(filters(name, value, whole)));
+            case "$nor" -> parts.add(new Filter.Not(new Filter.Or(filters(name, value, whole))));
+            case "$expr" -> {
+              if (!whole) {
+                throw wrong("$expr applies to whole documents and is not allowed in $elemMatch");
               }
-            });
+              parts.add(ExpressionParser.parse(value));
+            }
+            case "$comment" -> {}
+            default -> {
+              if (name.startsWith("$")) {
+                throw notTaken(name);
+              }
+              parts.add(condition(Reach.checked(Path.parse(name)), value));
+            }
+          }
+        });
     return all(parts);
   }
 
@@ -159,15 +156,14 @@ public final class FilterParser {
     }
     List<Filter> parts = new ArrayList<>();
     Map<String, Given> operators = given.members();
-    operators.forEach(
-        (name, value) -> {
-          count();
-          if (!name.equals("$options")) {
-            parts.add(operator(path, name, value, operators.get("$options")));
-          } else if (!operators.containsKey("$regex")) {
-            throw wrong(at(path) + "$options requires $regex");
-          }
-        });
+    operators.forEach((name, value) -> {
+      count();
+      if (!name.equals("$options")) {
+        parts.add(operator(path, name, value, operators.get("$options")));
+      } else if (!operators.containsKey("$regex")) {
+        throw wrong(at(path) + "$options requires $regex");
+      }
+    });
     return all(parts);
   }
 
@@ -223,17 +219,12 @@ public final class FilterParser {
       }
       case "$prefix" -> new Filter.Prefix(path, text(path, operator, given));
       case "$contains" -> new Filter.Contains(path, text(path, operator, given));
-      case "$regex" -> {
-        TextPattern pattern =
-            TextPattern.parse(
-                text(path, operator, given),
-                options == null ? "" : text(path, "$options", options));
-        Filter regex = new Filter.Regex(path, pattern);
-        // An index serves the prefix.
-        yield pattern.prefix().isEmpty()
-            ? regex
-            : new Filter.And(List.of(new Filter.Prefix(path, pattern.prefix()), regex));
-      }
+      case "$regex" ->
+          Filter.regex(
+              path,
+              TextPattern.parse(
+                  text(path, operator, given),
+                  options == null ? "" : text(path, "$options", options)));
       case "$mod" -> remainder(path, given);
       case "$size" -> {
         Long size = given.integer();

@@ -25,16 +25,22 @@ sealed interface Plan {
   /// Range scans of an index.
   ///
   /// @param down whether to scan in descending order
-  /// @param sorted whether the index order is the query's sort order
+  /// @param eachSorted whether the order within each range is the query's sort order
   /// @param repeats whether a document may have several entries in the ranges
   record IndexRanges(
       IndexDefinition index,
       List<Range> ranges,
       boolean down,
-      boolean sorted,
+      boolean eachSorted,
       boolean repeats,
       long estimate)
-      implements Plan {}
+      implements Plan {
+
+    /// Returns whether the scan yields the documents in the query's sort order.
+    boolean sorted() {
+      return eachSorted && ranges.size() == 1;
+    }
+  }
 
   /// The union of several plans, as for a disjunction.
   record Union(List<Plan> parts) implements Plan {

@@ -353,6 +353,14 @@ final class PlannedRows implements Results {
       }
     }
 
+    /// Continues with the next range if the rest of this one sorts after the current row.
+    void skipLaterRows() {
+      if (ranges.eachSorted()) {
+        close();
+        entries = null;
+      }
+    }
+
     private @Nullable RecordCursor open(Plan.Range range) {
       byte[] low = range.from();
       byte[] high = range.to();
@@ -409,6 +417,10 @@ final class PlannedRows implements Results {
         while (unsorted.next()) {
           Row found = row();
           byte[] sortKey = query.sort().keyOf(found.id(), found.packed(), source.names());
+          if (unsorted instanceof Indexed indexed && sorted.isBeyondLimit(sortKey)) {
+            indexed.skipLaterRows();
+            continue;
+          }
           byte[] at = Arrays.copyOf(sortKey, sortKey.length + found.key().length);
           System.arraycopy(found.key(), 0, at, sortKey.length, found.key().length);
           if (from == null || Arrays.compareUnsigned(at, from) > 0) {

@@ -79,8 +79,9 @@ final class Planner {
       case Plan.Scan scan -> scan.estimate() + 1;
       case Plan.Ids ids -> ids.estimate();
       case Plan.IndexRanges ranges ->
-          ranges.sorted() && query.limit() > 0
-              ? Math.min(ranges.estimate(), (long) query.limit() * 4) * LOOK_UP_COST
+          ranges.eachSorted() && query.limit() > 0
+              ? Math.min(ranges.estimate(), 4L * query.limit() * ranges.ranges().size())
+                  * LOOK_UP_COST
               : ranges.estimate() * LOOK_UP_COST;
       case Plan.Union union -> union.parts().stream().mapToLong(this::cost).sum();
     };
@@ -267,7 +268,7 @@ final class Planner {
       break;
     }
     boolean[] down = new boolean[1];
-    boolean sorted = ordersBy(index, fixed, heads.size(), down);
+    boolean sorted = ordersBy(index, fixed, down);
     if (ranges == null) {
       if (fixed == 0 && !sorted) {
         return null;
@@ -456,9 +457,9 @@ final class Planner {
 
   /// Returns whether an index range with a fixed prefix is already in sort order. Arrays are
   /// allowed in the prefix, not in the sorted part.
-  private boolean ordersBy(IndexDefinition index, int fixed, int heads, boolean[] down) {
+  private boolean ordersBy(IndexDefinition index, int fixed, boolean[] down) {
     List<Sort.Field> fields = query.sort().fields();
-    if (fields.isEmpty() || heads != 1 || index.paths().size() - fixed < fields.size()) {
+    if (fields.isEmpty() || index.paths().size() - fixed < fields.size()) {
       return false;
     }
     down[0] = fields.getFirst().descending();

@@ -72,6 +72,13 @@ final class SortedRows implements AutoCloseable {
     }
   }
 
+  /// Returns whether enough rows precede every row whose place starts with a sort key.
+  boolean isBeyondLimit(byte[] sortKey) {
+    return keep > 0
+        && inMemory.size() == keep
+        && Arrays.compareUnsigned(sortKey, inMemory.lastKey()) > 0;
+  }
+
   private boolean tryReserve() {
     if (bytes > reserved) {
       if (bytes <= RUN_BYTES_MIN) {

@@ -170,6 +170,19 @@ class IndexedAnswersTest {
     ask(query(filter, "{'n':1}"));
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {1, -1})
+  void sort_severalValuesBeforeTheSortKey_readsTheStartOfEachRange(int direction) {
+    for (int i = 0; i < 300; i++) {
+      put("d" + i, "{'s':[" + i % 3 + "," + i % 5 + "],'n':" + i / 2 + "}");
+    }
+    indexed.createIndex("sn", Path.of("s"), Path.of("n"));
+    Query query = query("{'s':{'$in':[0,1]}}", "{'n':" + direction + "}");
+    ask(query);
+    Explanation explanation = indexed.explain(query.limitedTo(5), true);
+    assertTrue(explanation.actual().entriesRead() <= 20, explanation::toString);
+  }
+
   private void owners() {
     for (int i = 0; i < 40; i++) {
       String meta =
@@ -335,38 +348,35 @@ class IndexedAnswersTest {
       put("d" + i, "{'n':" + i + "}");
       model.put("d" + i, i);
     }
-    database.transact(
-        transaction -> {
-          for (int i = 0; i < 60; i++) {
-            String id = "d" + random.nextInt(60);
-            int n = random.nextInt(60);
-            if (random.nextInt(3) == 0) {
-              transaction.delete("indexed", id);
-              model.remove(id);
-            } else {
-              transaction.put(
-                  "indexed", id, ("{\"n\":" + n + "}").getBytes(StandardCharsets.UTF_8));
-              model.put(id, n);
-            }
-            int low = random.nextInt(30);
-            int limit = random.nextInt(20);
-            for (int direction : new int[] {1, -1}) {
-              List<Integer> expected = new ArrayList<>(model.values());
-              expected.removeIf(each -> each < low);
-              expected.sort((a, b) -> direction * Integer.compare(a, b));
-              expected =
-                  limit == 0 ? expected : expected.subList(0, Math.min(limit, expected.size()));
-              Query query =
-                  query("{'n':{'$gte':" + low + "}}", "{'n':" + direction + "}").limitedTo(limit);
-              assertEquals(
-                  expected,
-                  transaction.find("indexed", query).stream()
-                      .map(document -> Integer.valueOf(document.text().replaceAll("\\D", "")))
-                      .toList());
-            }
-          }
-          return true;
-        });
+    database.transact(transaction -> {
+      for (int i = 0; i < 60; i++) {
+        String id = "d" + random.nextInt(60);
+        int n = random.nextInt(60);
+        if (random.nextInt(3) == 0) {
+          transaction.delete("indexed", id);
+          model.remove(id);
+        } else {
+          transaction.put("indexed", id, ("{\"n\":" + n + "}").getBytes(StandardCharsets.UTF_8));
+          model.put(id, n);
+        }
+        int low = random.nextInt(30);
+        int limit = random.nextInt(20);
+        for (int direction : new int[] {1, -1}) {
+          List<Integer> expected = new ArrayList<>(model.values());
+          expected.removeIf(each -> each < low);
+          expected.sort((a, b) -> direction * Integer.compare(a, b));
+          expected = limit == 0 ? expected : expected.subList(0, Math.min(limit, expected.size()));
+          Query query =
+              query("{'n':{'$gte':" + low + "}}", "{'n':" + direction + "}").limitedTo(limit);
+          assertEquals(
+              expected,
+              transaction.find("indexed", query).stream()
+                  .map(document -> Integer.valueOf(document.text().replaceAll("\\D", "")))
+                  .toList());
+        }
+      }
+      return true;
+    });
   }
 
   // ---- by chance
