@@ -48,11 +48,10 @@ final class IndexesTest {
         .collection("orders")
         .insertMany(
             IntStream.range(0, 1_000)
-                .mapToObj(
-                    n ->
-                        json(
-                            "{_id: %d, n: %1$d, state: %d, items: [{sku: %1$d}], paid: %s, email: 'user%1$d'}"
-                                .formatted(n, n % 4, n == 77 ? null : true)))
+                .mapToObj(n ->
+                    json(
+                        "{_id: %d, n: %1$d, state: %d, items: [{sku: %1$d}], paid: %s, email: 'user%1$d', code: 'c%1$d-x'}"
+                            .formatted(n, n % 4, n == 77 ? null : true)))
                 .toList());
     index(
         "orders",
@@ -60,7 +59,8 @@ final class IndexesTest {
         "key: {paid: 1}",
         "key: {n: 1}",
         "key: {state: 1, n: -1}",
-        "key: {email: 1}, " + COLLATION);
+        "key: {email: 1}, " + COLLATION,
+        "key: {code: 1}");
   }
 
   @AfterAll
@@ -93,6 +93,8 @@ final class IndexesTest {
         "filter: {items: {$elemMatch: {sku: 77}}}",
         "filter: {'items.sku': {$all: [77]}}",
         "filter: {paid: null}",
+        "filter: {code: /^c77-/}",
+        "filter: {paid: {$ne: 1}, state: 1}, sort: {n: 1}, skip: 19, limit: 1",
         "filter: {$expr: {$eq: ['$n', 77]}}",
         "filter: {email: 'USER77'}, " + COLLATION,
         "filter: {email: {$gt: 'USER76', $lt: 'USER770'}, n: {$mod: [1000, 77]}}, " + COLLATION,
@@ -110,6 +112,36 @@ final class IndexesTest {
             .getDocument("winningPlan")
             .toJson();
     assertTrue(plan.contains("IXSCAN") && !plan.contains("SORT"), plan);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "{$set: {x: 1}}, {$match: {n: 77}}",
+        "@, {$unwind: '$o'}, {$match: {n: 77, 'o.state': 1}}",
+        "@, {$sort: {n: 1}}, {$skip: 77}, {$limit: 1}"
+      })
+  void aggregate_conditionOrSortAfterOtherStages_usesItsIndex(String stages) {
+    String join = "{$lookup: {from: 'orders', localField: 'n', foreignField: '_id', as: 'o'}}";
+    String aggregate =
+        "{aggregate: 'orders', cursor: {}, pipeline: [%s, {$project: {_id: 1}}]}"
+            .formatted(stages.replace("@", join));
+    assertEquals(List.of(json("{_id: 77}")), result(aggregate));
+    String plan = run("{explain: " + aggregate + "}").toJson();
+    assertTrue(plan.contains("IXSCAN") && !plan.contains("SORT"), plan);
+  }
+
+  @Test
+  void lookup_foreignFieldWithoutIndex_joinsEachDocument() {
+    assertEquals(
+        List.of(json("{n: 1000}")),
+        result(
+            """
+            {aggregate: 'orders', cursor: {}, pipeline: [
+              {$lookup: {from: 'orders', localField: 'email', foreignField: 'email', as: 'o'}},
+              {$match: {$expr: {$eq: ['$o._id', ['$_id']]}}},
+              {$count: 'n'}]}
+            """));
   }
 
   @Test
@@ -133,15 +165,14 @@ final class IndexesTest {
     MongoCollection<BsonDocument> upserts = served.collection("upserts");
     upserts.insertOne(json("{_id: 1, code: 1}"));
     Map.of(11_000, "{$set: {code: 1}}", 171, "{$set: {a: [1], b: [1]}}")
-        .forEach(
-            (code, update) -> {
-              try (ClientSession session = served.client.startSession()) {
-                session.startTransaction();
-                UpdateOptions upsert = new UpdateOptions().upsert(true);
-                assertCode(
-                    code, () -> upserts.updateOne(session, json("{_id: 2}"), json(update), upsert));
-              }
-            });
+        .forEach((code, update) -> {
+          try (ClientSession session = served.client.startSession()) {
+            session.startTransaction();
+            UpdateOptions upsert = new UpdateOptions().upsert(true);
+            assertCode(
+                code, () -> upserts.updateOne(session, json("{_id: 2}"), json(update), upsert));
+          }
+        });
   }
 
   @Test
@@ -196,6 +227,8 @@ final class IndexesTest {
                   "{i: 1, v: C}",
                   "{'b.x': S, 'b.y': N}",
                   "{'a.0': S}",
+                  "{v: /^a/}",
+                  "{a: {$regex: '^ab?'}}",
                   "{$expr: {$eq: ['$P', S]}}",
                   "{$expr: {$in: ['$v', [S, S]]}}",
                   "{w: '" + chance.word() + "', a: C}",
@@ -257,14 +290,13 @@ final class IndexesTest {
         .collection("jobs")
         .insertMany(
             Stream.of(true, false)
-                .map(
-                    done ->
-                        json(
-                            "{_id: "
-                                + done
-                                + ", done: "
-                                + done
-                                + ", at: ISODate('2020-01-01T00:00:00Z')}"))
+                .map(done ->
+                    json(
+                        "{_id: "
+                            + done
+                            + ", done: "
+                            + done
+                            + ", at: ISODate('2020-01-01T00:00:00Z')}"))
                 .toList());
     run("{collMod: 'jobs', index: {name: 'i0', expireAfterSeconds: 1}}");
     for (int look = 0; look < 1_200 && served.collection("jobs").countDocuments() == 2; look++) {
@@ -329,16 +361,15 @@ final class IndexesTest {
     assertThrows(
         CommandException.class,
         () ->
-            cancelled.run(
-                () -> {
-                  store
-                      .indexes()
-                      .create(
-                          new Namespace("test", "cancelled"),
-                          List.of(json("{key: {n: 1}, name: 'n', unique: true}")),
-                          false);
-                  return true;
-                }));
+            cancelled.run(() -> {
+              store
+                  .indexes()
+                  .create(
+                      new Namespace("test", "cancelled"),
+                      List.of(json("{key: {n: 1}, name: 'n', unique: true}")),
+                      false);
+              return true;
+            }));
     served.collection("cancelled").insertOne(json("{n: 1}"));
     served.collection("cancelled").insertMany(List.of(json("{}"), json("{}")));
     assertEquals(1, served.collection("cancelled").listIndexes().into(new ArrayList<>()).size());

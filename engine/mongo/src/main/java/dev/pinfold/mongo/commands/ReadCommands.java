@@ -111,12 +111,8 @@ final class ReadCommands {
     long all =
         request
             .count(selection)
-            .orElseGet(
-                () ->
-                    request
-                        .find(request.namespace().collection(), selection)
-                        .limit(needed)
-                        .count());
+            .orElseGet(() ->
+                request.find(request.namespace().collection(), selection).limit(needed).count());
     return Values.document(
         "n",
         Numbers.narrow(
@@ -146,7 +142,7 @@ final class ReadCommands {
       return explain(request, request.command.all());
     }
     List<BsonValue> stages = request.command.value("pipeline").asArray();
-    Pipeline pipeline = new Pipeline(request.context(request.command), request::find);
+    Pipeline pipeline = new Pipeline(request.context(request.command), request);
     String first = stages.isEmpty() ? "" : Values.onlyName(stages.getFirst());
     List<BsonValue> rest = stages.stream().skip(1).toList();
     Cursors.Results results =
@@ -257,7 +253,7 @@ final class ReadCommands {
     Selection selection =
         switch (command.of()) {
           case "aggregate" ->
-              new Pipeline(context, request::find).split(command.array("pipeline")).selection();
+              new Pipeline(context, request).split(command.array("pipeline")).selection();
           case "update", "delete" ->
               new Selection(
                   command.array(command.of() + "s").stream()

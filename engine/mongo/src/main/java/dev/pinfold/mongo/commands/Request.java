@@ -1,9 +1,11 @@
 package dev.pinfold.mongo.commands;
 
+import dev.pinfold.documents.query.Explanation;
 import dev.pinfold.mongo.access.Account;
 import dev.pinfold.mongo.access.Login;
 import dev.pinfold.mongo.language.Context;
 import dev.pinfold.mongo.language.Filters;
+import dev.pinfold.mongo.language.Pipeline;
 import dev.pinfold.mongo.language.Selection;
 import dev.pinfold.mongo.language.TextQuery;
 import dev.pinfold.mongo.store.AutoCommitWorkspace;
@@ -32,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 /// A command and its resources, which live until it has responded or its cursor is closed.
 ///
 /// For use by one thread at a time.
-final class Request implements AutoCloseable {
+final class Request implements Pipeline.Source, AutoCloseable {
 
   final Commands server;
   final Login login;
@@ -146,7 +148,8 @@ final class Request implements AutoCloseable {
 
   /// Finds documents in a collection of the command's database. The stream is closed with the
   /// request at the latest.
-  Stream<BsonDocument> find(String collection, Selection selection) {
+  @Override
+  public Stream<BsonDocument> find(String collection, Selection selection) {
     Namespace namespace = Namespace.checked(database, collection);
     VirtualCollection foreign = server.foreign.get(namespace);
     if (foreign != null) {
@@ -159,6 +162,16 @@ final class Request implements AutoCloseable {
     Stream<BsonDocument> found = workspace.find(namespace, bindText(namespace, selection));
     open.add(found);
     return found.onClose(() -> open.remove(found));
+  }
+
+  @Override
+  public boolean scans(String collection, Selection selection) {
+    Namespace namespace = Namespace.checked(database, collection);
+    Explanation plan =
+        server.foreign.containsKey(namespace) || views.get(collection) != null
+            ? null
+            : server.store.explain(namespace, selection);
+    return plan != null && plan.plan().equals("scan");
   }
 
   BsonDocument bindText(Namespace namespace, BsonDocument filter) {

@@ -82,7 +82,7 @@ final class ViewCommands {
     Context context =
         Context.of(
             view.collation(), new BsonDocument(), request.server.clock.instant(), request.memory);
-    Pipeline.Stage _ = new Pipeline(context, request::find).compile(view.pipeline());
+    Pipeline.Stage _ = new Pipeline(context, request).compile(view.pipeline());
     new ViewReader(request).checkDefinition(request.namespace().collection(), view);
     return view;
   }

@@ -121,7 +121,7 @@ final class ViewReader {
     // Validate the filter and the sort before rewriting them.
     selection.among(Stream.empty()).close();
     Pipeline.Split split =
-        new Pipeline(selection.context(), request::find)
+        new Pipeline(selection.context(), request)
             .split(ViewQuery.stages(view.pipeline(), selection));
     Selection source = split.selection();
     return selection.sort() == null && split.rest().isEmpty()
@@ -133,7 +133,6 @@ final class ViewReader {
   /// Finds documents in a view. The caller must close the stream.
   Stream<BsonDocument> find(String name, View view, Selection selection) {
     check(name, List.of(), selection.context().collation());
-    return new Pipeline(selection.context(), request::find)
-        .run(view.source(), split(view, selection));
+    return new Pipeline(selection.context(), request).run(view.source(), split(view, selection));
   }
 }

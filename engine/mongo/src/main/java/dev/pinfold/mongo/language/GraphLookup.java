@@ -119,15 +119,14 @@ final class GraphLookup implements UnaryOperator<BsonDocument> {
             Values.document("$and", List.of(connected, restriction)), null, Selection.ALL, context);
     return context
         .memory()
-        .scoped(
-            () -> {
-              try (Stream<BsonDocument> matches = pipeline.collections().apply(from, selection)) {
-                // A view may have removed the ids.
-                return matches
-                    .filter(each -> visited.add(each.get("_id", each)))
-                    .map(context.memory()::hold)
-                    .toList();
-              }
-            });
+        .scoped(() -> {
+          try (Stream<BsonDocument> matches = pipeline.collections().find(from, selection)) {
+            // A view may have removed the ids.
+            return matches
+                .filter(each -> visited.add(each.get("_id", each)))
+                .map(context.memory()::hold)
+                .toList();
+          }
+        });
   }
 }

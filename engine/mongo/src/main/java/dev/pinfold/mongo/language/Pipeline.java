@@ -18,20 +18,28 @@ import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.bson.BsonDocument;
-import org.bson.BsonNull;
 import org.bson.BsonValue;
 
 /// Runs an aggregation pipeline. Documents are streamed. Those that a stage must buffer count
 /// against the context's memory budget, and sorts and groups continue on disk.
-///
-/// @param collections reads the collections of the same database by name
-public record Pipeline(
-    Context context, BiFunction<String, Selection, Stream<BsonDocument>> collections) {
+public record Pipeline(Context context, Source collections) {
   static final int STAGES_MAX = 200;
 
   /// Limits on sub-pipelines, which bound the depth of the call stack.
   public static final int ALL_STAGES_MAX = 500;
+
   private static final int NESTING_MAX = 20;
+
+  /// The collections of one database.
+  public interface Source {
+    /// Finds documents in a collection. The caller must close the stream.
+    Stream<BsonDocument> find(String collection, Selection selection);
+
+    /// Returns whether a query reads a whole collection whose documents can be found by id.
+    default boolean scans(String collection, Selection selection) {
+      return false;
+    }
+  }
 
   /// A compiled stage.
   public interface Stage extends UnaryOperator<Stream<BsonDocument>> {}
@@ -39,10 +47,11 @@ public record Pipeline(
   /// The query for the collection, and the remaining stages.
   public record Split(Selection selection, List<BsonValue> rest) {}
 
-  /// Moves leading `$match` and `$sort` stages into the collection query, which can use indexes.
+  /// Moves the `$match` and `$sort` stages that can come first into the collection query, which can
+  /// use indexes.
   public Split split(List<BsonValue> stages) {
     List<BsonValue> filters = new ArrayList<>();
-    List<BsonValue> rest = afterMatches(stages, filters);
+    List<BsonValue> rest = afterMatches(StageOrder.optimized(stages), filters);
     BsonDocument sort = new BsonDocument();
     if (begins(rest, "$sort")) {
       sort = argument(rest.getFirst()).asDocument();
@@ -86,7 +95,7 @@ public record Pipeline(
   /// Runs a query on a collection, and then the remaining stages. The caller must close the stream.
   public Stream<BsonDocument> run(String collection, Split split) {
     Stage rest = compile(split.rest());
-    Stream<BsonDocument> source = collections.apply(collection, split.selection());
+    Stream<BsonDocument> source = collections.find(collection, split.selection());
     return rest.apply(source).onClose(source::close);
   }
 
@@ -102,7 +111,7 @@ public record Pipeline(
     return !stages.isEmpty() && Values.onlyName(stages.getFirst()).equals(name);
   }
 
-  private static BsonValue argument(BsonValue stage) {
+  static BsonValue argument(BsonValue stage) {
     return Values.at(stage, List.of(Values.onlyName(stage)));
   }
 
@@ -130,13 +139,11 @@ public record Pipeline(
   /// Compiles each stage, and passes it with its name through a function.
   private List<Stage> each(List<BsonValue> stages, BiFunction<String, Stage, Stage> adapt) {
     return IntStream.range(0, stages.size())
-        .mapToObj(
-            at -> {
-              String name = Values.onlyName(stages.get(at));
-              return adapt.apply(
-                  name,
-                  stage(name, argument(stages.get(at)), stages.subList(at + 1, stages.size())));
-            })
+        .mapToObj(at -> {
+          String name = Values.onlyName(stages.get(at));
+          return adapt.apply(
+              name, stage(name, argument(stages.get(at)), stages.subList(at + 1, stages.size())));
+        })
         .toList();
   }
 
@@ -161,14 +168,13 @@ public record Pipeline(
         "sub-pipelines can be nested at most " + NESTING_MAX + " levels deep");
     return stages.size()
         + stages.stream()
-            .flatMap(
-                stage ->
-                    switch (Values.onlyName(stage)) {
-                      case "$facet" -> argument(stage).asDocument().values().stream();
-                      case "$lookup", "$unionWith" ->
-                          Stream.of(Values.at(argument(stage), List.of("pipeline")));
-                      default -> Stream.<BsonValue>empty();
-                    })
+            .flatMap(stage ->
+                switch (Values.onlyName(stage)) {
+                  case "$facet" -> argument(stage).asDocument().values().stream();
+                  case "$lookup", "$unionWith" ->
+                      Stream.of(Values.at(argument(stage), List.of("pipeline")));
+                  default -> Stream.<BsonValue>empty();
+                })
             .filter(BsonValue::isArray)
             .mapToInt(inner -> total(inner.asArray(), depth + 1))
             .sum();
@@ -179,11 +185,10 @@ public record Pipeline(
       case "$match" -> {
         Predicate<BsonDocument> matches = new Filters(context).compile(given);
         yield documents ->
-            documents.filter(
-                document -> {
-                  Operation.progress(Operation.STEP);
-                  return matches.test(document);
-                });
+            documents.filter(document -> {
+              Operation.progress(Operation.STEP);
+              return matches.test(document);
+            });
       }
       case "$sort" -> new Sorting(given.asDocument(), context).first(wanted(rest));
       case "$skip" -> new Facets.Window(Numbers.count(given), Selection.ALL);
@@ -206,6 +211,7 @@ public record Pipeline(
               context);
       case "$sample" -> sample(Numbers.count(Fields.of(name, given, "size").value("size")));
       case "$facet" -> facet(given.asDocument());
+      case "$lookup" -> perDocument(new Lookup(given, this));
       case "$graphLookup" -> perDocument(new GraphLookup(given, this));
       case "$unionWith" -> {
         Fields union =
@@ -214,13 +220,7 @@ public record Pipeline(
         yield documents ->
             Stream.concat(documents, run(union.text("coll"), union.array("pipeline")));
       }
-      default -> {
-        UnaryOperator<BsonDocument> each =
-            name.equals("$lookup")
-                ? lookup(Fields.of(name, given, "from as localField foreignField let pipeline"))
-                : reshaping(name, given, context);
-        yield perDocument(each);
-      }
+      default -> perDocument(reshaping(name, given, context));
     };
   }
 
@@ -293,46 +293,5 @@ public record Pipeline(
     Map<String, List<Stage>> branches = new LinkedHashMap<>();
     facets.forEach((name, stages) -> branches.put(name, each(stages.asArray(), Facets::ofBranch)));
     return new Facets(branches, context);
-  }
-
-  private UnaryOperator<BsonDocument> lookup(Fields given) {
-    String from = given.text("from");
-    List<String> as = Values.path(given.text("as"));
-    boolean joins = given.has("localField") || !given.has("pipeline");
-    return document -> {
-      List<BsonValue> stages = new ArrayList<>(given.array("pipeline"));
-      if (joins) {
-        List<BsonValue> keys =
-            PathResolver.elements(document, Values.path(given.text("localField")))
-                .filter(key -> !Values.isMissing(key))
-                .toList();
-        // $in cannot be used for a stored regular expression, which it would treat as a pattern.
-        BsonDocument any =
-            keys.stream().anyMatch(BsonValue::isRegularExpression)
-                ? Values.document(
-                    "$or",
-                    keys.stream()
-                        .map(
-                            key ->
-                                Values.document(
-                                    given.text("foreignField"), Values.document("$eq", key)))
-                        .toList())
-                : Values.document(
-                    given.text("foreignField"),
-                    Values.document("$in", keys.isEmpty() ? List.of(BsonNull.VALUE) : keys));
-        stages.addFirst(Values.document("$match", any));
-      }
-      return context
-          .memory()
-          .scoped(
-              () -> {
-                Context inner =
-                    context.binding(given.document("let"), context.memory().hold(document));
-                try (Stream<BsonDocument> found =
-                    new Pipeline(inner, collections).run(from, stages)) {
-                  return Values.with(document, as, Expressions.array(found, context));
-                }
-              });
-    };
   }
 }

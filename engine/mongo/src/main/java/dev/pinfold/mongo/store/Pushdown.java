@@ -61,10 +61,9 @@ record Pushdown(Schema schema, Collation collation, MemoryBudget memory, Boolean
         .filter(condition -> condition.getKey().equals("_id"))
         .map(condition -> Filters.wanted(condition.getValue()))
         .filter(Objects::nonNull)
-        .filter(
-            ids ->
-                selection.context().collation().equals(Collation.SIMPLE)
-                    || ids.stream().noneMatch(id -> id.isString() || id.isDocument()))
+        .filter(ids ->
+            selection.context().collation().equals(Collation.SIMPLE)
+                || ids.stream().noneMatch(id -> id.isString() || id.isDocument()))
         .findFirst()
         .orElse(null);
   }
@@ -92,31 +91,25 @@ record Pushdown(Schema schema, Collation collation, MemoryBudget memory, Boolean
             : new BsonDocument(given.isRegularExpression() ? "$regex" : "$eq", given);
     List<SchemaNode> nodes = nodes(path);
     return operators.entrySet().stream()
-        .flatMap(
-            operator -> {
-              BsonValue value = operator.getValue();
-              return switch (operator.getKey()) {
-                case "$eq" ->
-                    isEqual(path, value, nodes) ? parsed(path, "$eq", value) : Stream.empty();
-                case "$all" ->
-                    value.asArray().stream()
-                        .limit(VALUES_MAX)
-                        .flatMap(each -> conditions(name, each));
-                case "$elemMatch" -> ofElement(name, value);
-                case "$exists" ->
-                    Values.isTrue(value) ? Stream.of(new Filter.Exists(path)) : Stream.empty();
-                case "$gt", "$gte", "$lt", "$lte" ->
-                    isOrdered(value, nodes)
-                        ? parsed(path, operator.getKey(), value)
-                        : Stream.empty();
-                case "$in" -> among(path, value.asArray(), nodes);
-                case "$regex" ->
-                    operators.containsKey("$options") || has(nodes, "$regularExpression")
-                        ? Stream.empty()
-                        : Stream.of(regex(path, value));
-                default -> Stream.empty();
-              };
-            });
+        .flatMap(operator -> {
+          BsonValue value = operator.getValue();
+          return switch (operator.getKey()) {
+            case "$eq" -> isEqual(path, value, nodes) ? parsed(path, "$eq", value) : Stream.empty();
+            case "$all" ->
+                value.asArray().stream().limit(VALUES_MAX).flatMap(each -> conditions(name, each));
+            case "$elemMatch" -> ofElement(name, value);
+            case "$exists" ->
+                Values.isTrue(value) ? Stream.of(new Filter.Exists(path)) : Stream.empty();
+            case "$gt", "$gte", "$lt", "$lte" ->
+                isOrdered(value, nodes) ? parsed(path, operator.getKey(), value) : Stream.empty();
+            case "$in" -> among(path, value.asArray(), nodes);
+            case "$regex" ->
+                operators.containsKey("$options") || has(nodes, "$regularExpression")
+                    ? Stream.empty()
+                    : Stream.of(regex(path, value));
+            default -> Stream.empty();
+          };
+        });
   }
 
   /// Returns conditions that a document satisfies if one element of an array satisfies all of them.
@@ -136,7 +129,7 @@ record Pushdown(Schema schema, Collation collation, MemoryBudget memory, Boolean
         given.isString()
             ? new BsonRegularExpression(Values.text(given))
             : given.asRegularExpression();
-    return new Filter.Regex(path, TextPattern.parse(regex.getPattern(), regex.getOptions()));
+    return Filter.regex(path, TextPattern.parse(regex.getPattern(), regex.getOptions()));
   }
 
   private Stream<Filter> among(Path path, BsonArray values, List<SchemaNode> nodes) {
@@ -173,11 +166,10 @@ record Pushdown(Schema schema, Collation collation, MemoryBudget memory, Boolean
     List<String> names = Values.path(dotted);
     boolean isPlain =
         names.stream()
-            .noneMatch(
-                name ->
-                    name.isEmpty()
-                        || (name.startsWith("$") && !Filters.OF_REFERENCES.contains(name))
-                        || Values.position(name) >= 0);
+            .noneMatch(name ->
+                name.isEmpty()
+                    || (name.startsWith("$") && !Filters.OF_REFERENCES.contains(name))
+                    || Values.position(name) >= 0);
     return isPlain && (!names.getFirst().equals("_id") || hasIds.getAsBoolean())
         ? Ids.path(names)
         : null;

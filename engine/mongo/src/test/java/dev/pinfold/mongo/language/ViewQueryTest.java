@@ -34,6 +34,10 @@ final class ViewQueryTest {
           "{$unwind: {path: '$t', includeArrayIndex: 'a'}}",
           "{$limit: 12}",
           "{$skip: 3}",
+          "{$match: {a: {$gt: 0}, 'o.x': {$ne: 1}}}",
+          "{$match: {t: 1, $expr: {$ne: ['$a', '$b']}}}",
+          "{$sort: {a: 1}}",
+          "{$unionWith: {coll: 'c', pipeline: [{$limit: 2}]}}",
           "{$lookup: {from: 'c', pipeline: [{$limit: 1}], as: 'o'}}");
   private static final List<String> FILTERS =
       List.of(
@@ -44,6 +48,7 @@ final class ViewQueryTest {
           "{'o.x': 1}",
           "{_id: {$lt: 2}}",
           "{$or: [{a: 2}, {b: 1}]}",
+          "{$nor: [{}]}",
           "{$expr: {$eq: ['$a', '$b']}}");
   private static final List<String> SORTS = List.of("{}", "{a: -1}", "{t: 1, b: 1}", "{'o.x': -1}");
 
@@ -63,32 +68,33 @@ final class ViewQueryTest {
     Random random = new Random(1);
     List<BsonDocument> all =
         IntStream.range(0, 20)
-            .mapToObj(
-                id ->
-                    Values.document(
-                        "_id",
-                        id,
-                        "a",
-                        random.nextInt(3),
-                        "b",
-                        random.nextInt(3),
-                        "t",
-                        List.of(random.nextInt(3), random.nextInt(3)),
-                        "o",
-                        Values.document("x", random.nextInt(3))))
+            .mapToObj(id ->
+                Values.document(
+                    "_id",
+                    id,
+                    "a",
+                    random.nextInt(3),
+                    "b",
+                    random.nextInt(3),
+                    "t",
+                    List.of(random.nextInt(3), random.nextInt(3)),
+                    "o",
+                    Values.document("x", random.nextInt(3))))
             .toList();
     Pipeline pipeline = new Pipeline(context, (_, selection) -> selection.among(all.stream()));
     for (int i = 0; i < 1_500; i++) {
       List<BsonValue> view =
-          Stream.<BsonValue>generate(() -> any(STAGES, random)).limit(random.nextInt(4)).toList();
+          Stream.<BsonValue>generate(() -> any(STAGES, random)).limit(random.nextInt(5)).toList();
       Selection query =
           new Selection(
               any(FILTERS, random),
               any(SORTS, random),
               random.nextBoolean() ? 3 : Selection.ALL,
               context);
+      List<BsonDocument> inGivenOrder = pipeline.compile(view).apply(all.stream()).toList();
+      assertEquals(inGivenOrder, pipeline.run("c", view).toList(), view::toString);
       assertEquals(
-          query.among(pipeline.run("c", view)).limit(query.wanted()).toList(),
+          query.among(inGivenOrder.stream()).limit(query.wanted()).toList(),
           pipeline.run("c", ViewQuery.stages(view, query)).toList(),
           () -> view + " " + query.filter() + " " + query.sort());
     }
