@@ -34,6 +34,9 @@ final class MultipartReader extends InputStream {
   /// The line break and the boundary that end a part; empty before the first part.
   private byte[] delimiter = new byte[0];
 
+  /// How far the search for the delimiter advances, by the last byte of its window (Horspool).
+  private final int[] shifts = new int[256];
+
   private boolean inPart;
 
   MultipartReader(InputStream in, String contentType) {
@@ -65,6 +68,10 @@ final class MultipartReader extends InputStream {
     }
     if (delimiter.length == 0) {
       delimiter = ((line.endsWith("\r") ? "\r\n" : "\n") + boundary).getBytes(ISO_8859_1);
+      Arrays.fill(shifts, delimiter.length);
+      for (int i = 0; i < delimiter.length - 1; i++) {
+        shifts[Byte.toUnsignedInt(delimiter[i])] = delimiter.length - 1 - i;
+      }
     }
     PartHeaders headers = headers();
     // An empty part may omit the line break before the next boundary.
@@ -137,8 +144,9 @@ final class MultipartReader extends InputStream {
     int most = Math.min(length, end - start - delimiter.length - 1);
     int count = 1;
     while (count < most && !isDelimiter(start + count, 0)) {
-      count++;
+      count += shifts[Byte.toUnsignedInt(buffer[start + count + delimiter.length - 1])];
     }
+    count = Math.min(count, most);
     System.arraycopy(buffer, start, bytes, offset, count);
     start += count;
     return count;

@@ -35,11 +35,12 @@ class FormConverterTest {
 
   /// Returns `name=content` for each file of a body that arrives in reads of random length.
   private List<String> files(Dialect dialect, String body) throws IOException {
+    int longest = random.nextBoolean() ? 20 : 400;
     InputStream in =
         new ByteArrayInputStream(body.getBytes(UTF_8)) {
           @Override
           public synchronized int read(byte[] bytes, int offset, int length) {
-            return super.read(bytes, offset, Math.min(length, random.nextInt(1, 20)));
+            return super.read(bytes, offset, Math.min(length, random.nextInt(1, longest)));
           }
         };
     List<String> files = new ArrayList<>();
