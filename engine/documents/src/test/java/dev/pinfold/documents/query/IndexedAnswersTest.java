@@ -21,6 +21,7 @@ import dev.pinfold.documents.value.Portable;
 import dev.pinfold.documents.value.ValueReader;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
@@ -364,7 +365,7 @@ class IndexedAnswersTest {
         for (int direction : new int[] {1, -1}) {
           List<Integer> expected = new ArrayList<>(model.values());
           expected.removeIf(each -> each < low);
-          expected.sort((a, b) -> direction * Integer.compare(a, b));
+          expected.sort(Comparator.comparingInt(each -> direction * each));
           expected = limit == 0 ? expected : expected.subList(0, Math.min(limit, expected.size()));
           Query query =
               query("{'n':{'$gte':" + low + "}}", "{'n':" + direction + "}").limitedTo(limit);
