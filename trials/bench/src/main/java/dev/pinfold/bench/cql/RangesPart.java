@@ -28,6 +28,8 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.DoubleSummaryStatistics;
@@ -77,6 +79,7 @@ final class RangesPart {
 
   void run() throws Exception {
     Runtime.getRuntime().addShutdownHook(new Thread(ServerProcess::killAll));
+    Instant backedUp;
     try (receiver;
         servers) {
       load();
@@ -88,13 +91,14 @@ final class RangesPart {
           CqlPinStore store = BenchRing.store(ring.open(KEYSPACE, 1), Clock.systemUTC(), "bench")) {
         subscribe(store);
         awaitBackup(start);
+        backedUp = Instant.now().plusSeconds(1).truncatedTo(ChronoUnit.SECONDS);
         for (int count = plan.firstServers(); count <= plan.servers(); count *= 2) {
           measure(store, count);
         }
       }
     }
     for (int count = Math.max(2, plan.firstServers()); count <= plan.servers(); count *= 2) {
-      restore(count);
+      restore(count, backedUp);
     }
   }
 
@@ -291,11 +295,11 @@ final class RangesPart {
         Plan.Part.RANGES, what, plan.pins(), secondsSince(start), "s", Goal.atMost(30), note);
   }
 
-  private void restore(int count) throws Exception {
+  private void restore(int count, Instant to) throws Exception {
     report.note("restoring in shares: " + count);
     String target = "restored_" + count;
     try (Cql cql = ring.open(target, 1)) {
-      servers.inShares(count, target, "restore", "--from=" + servers.archive());
+      servers.inShares(count, target, "restore", "--from=" + servers.archive(), "--to=" + to);
       double[] pins = new double[count];
       for (Row row : cql.rows(cql.prepare("SELECT stat, value FROM partition_stats").bind())) {
         String[] stat = Objects.requireNonNull(row.getString("stat")).split("/load-", -1);
