@@ -37,7 +37,7 @@ final class ExportPlanner {
   private volatile Report own = new Report(Backlog.NONE, 0);
   private long roundDueAt;
 
-  /// A remote store is polled less often while no pin is waiting.
+  /// A remote store is polled less often while no pin can be exported.
   private long idleUntil = Long.MIN_VALUE;
 
   ExportPlanner(
@@ -82,7 +82,8 @@ final class ExportPlanner {
       roundDueAt = now + ROUND_MILLIS;
       round(List.copyOf(finders.refresh().values()), now);
     }
-    boolean idle = !more && own.backlog().pins() == 0 && !own.backlog().scanning();
+    Backlog backlog = own.backlog();
+    boolean idle = !more && backlog.pins() == backlog.withoutExporter() && !backlog.scanning();
     idleUntil =
         idle && services.store().isShared()
             ? now + services.store().idlePollInterval().toMillis()

@@ -7,6 +7,7 @@ import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.StorageClass;
 import dev.pinfold.pins.Topology;
 import dev.pinfold.pins.allocation.Candidates;
+import dev.pinfold.pins.background.CountPolls;
 import dev.pinfold.pins.records.RecordCache;
 import java.time.Clock;
 import java.time.Duration;
@@ -29,6 +30,7 @@ public final class ClassAlerts {
 
   private static final Duration INTERVAL = Duration.ofSeconds(2);
   private static final int OWNERS_PER_STEP = 64;
+  private static final int SKIPPED_COUNTS_MAX = 200;
 
   /// A firing alert, whose subject is a peer id, a class name or a tier.
   public record Alert(String name, String subject, String message) {}
@@ -133,8 +135,12 @@ public final class ClassAlerts {
   private final class UseSearch {
     private final String name;
     private final Interval pause = new Interval(clock, RecordCache.TTL);
+    private final CountPolls polls = new CountPolls(store, clock, SKIPPED_COUNTS_MAX);
     private String after = "";
     private boolean found;
+
+    /// Whether this pass reads the owners' usage.
+    private boolean counting;
 
     UseSearch(String name) {
       this.name = name;
@@ -145,6 +151,7 @@ public final class ClassAlerts {
       if (!pause.isDue()) {
         return found;
       }
+      counting = found || (after.isEmpty() ? polls.take() : counting);
       SortedMap<String, ClassRecords.Setting> page = records.page(after, OWNERS_PER_STEP);
       for (Map.Entry<String, ClassRecords.Setting> owner : page.entrySet()) {
         if (isUsedBy(owner.getValue())) {
@@ -165,7 +172,7 @@ public final class ClassAlerts {
     private boolean isUsedBy(ClassRecords.Setting setting) {
       Integer account = setting.accounts().get(name);
       return setting.storageClass().equals(name)
-          || (account != null && store.usage().of(account).pins() > 0);
+          || (counting && account != null && store.usage().of(account).pins() > 0);
     }
   }
 }

@@ -8,6 +8,7 @@ import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.pins.KeyRange;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.Registry;
+import dev.pinfold.pins.background.CountPolls;
 import dev.pinfold.pins.background.Duty;
 import dev.pinfold.pins.background.IndexBackfill;
 import dev.pinfold.pins.background.PerRange;
@@ -42,6 +43,9 @@ public final class Housekeeping implements AutoCloseable {
   /// Peers whose queues are counted in a round.
   private static final int COUNTED_MAX = 8;
 
+  /// Limits how long the space of a failed assignment stays reserved in an idle store.
+  private static final int SKIPPED_COUNTS_MAX = 10;
+
   private static final Duration ROUND = Duration.ofSeconds(1);
 
   private final Services services;
@@ -49,6 +53,7 @@ public final class Housekeeping implements AutoCloseable {
   private final Peers peers;
   private final Ranges ranges;
   private final Interval refreshes;
+  private final CountPolls queuePolls;
   private final TaskRunner runner;
 
   /// The last peer whose queue was counted; empty to begin.
@@ -66,6 +71,7 @@ public final class Housekeeping implements AutoCloseable {
     SweepTriggers sweeps = services.reconciler().triggers();
     // Peers are persisted at every second heartbeat, so no live one seems to be down.
     this.refreshes = Interval.started(clock, services.settings().heartbeat().dividedBy(2));
+    this.queuePolls = new CountPolls(store, clock, SKIPPED_COUNTS_MAX);
     PeriodicTask reconciler = task("reconciler", services.reconciler()::step);
     services.reconciler().onWake(reconciler::wake);
     this.runner =
@@ -202,6 +208,9 @@ public final class Housekeeping implements AutoCloseable {
 
   /// Counts the queues of the next peers, for allocations.
   private boolean countQueues() {
+    if (counted.isEmpty() && !queuePolls.take()) {
+      return false;
+    }
     List<Peer> some = peers.after(counted, COUNTED_MAX);
     for (Peer peer : some) {
       peers.space(peer.id()).refresh(store, peer.id());

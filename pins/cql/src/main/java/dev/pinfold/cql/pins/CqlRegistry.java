@@ -397,6 +397,9 @@ final class CqlRegistry implements Registry {
       throw new IllegalArgumentException(
           "the records of the kind " + kind + " can only be scanned");
     }
+    if (!layout.isCached()) {
+      return reader.list(layout, prefix, after, max);
+    }
     Range range = new Range(kind, prefix, after, max);
     long lastChange = log.lastChange(kind);
     Listing cached = listings.getIfPresent(range);

@@ -81,6 +81,14 @@ public record RecordLayout(String kind, int buckets, int formerBuckets) {
     return buckets == 0;
   }
 
+  /// Returns whether lists of the kind are cached. Heartbeats would outdate those of peers and
+  /// servers before their next use, and a scattered kind has no lists.
+  boolean isCached() {
+    return !isScattered()
+        && !kind.equals(RecordKind.PEERS.storedName())
+        && !kind.equals(RecordKind.SERVERS.storedName());
+  }
+
   /// Returns the start of the column `kind` of the records with their own partitions.
   String prefix() {
     return OWN + kind + "/";

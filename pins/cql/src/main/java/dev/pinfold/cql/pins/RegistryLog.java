@@ -147,8 +147,8 @@ final class RegistryLog {
     List<BoundStatement> writes = new ArrayList<>();
 
     ByteBuffer value = ByteBuffer.allocate(Long.BYTES).putLong(0, number);
-    // Only lists are cached, and one row would receive all changes of a scattered kind.
-    if (!RecordLayout.of(entry.kind()).isScattered() || !writers.isUpgraded()) {
+    // Release 1.0.0 caches the lists of every kind.
+    if (RecordLayout.of(entry.kind()).isCached() || !writers.isUpgraded()) {
       writes.add(insert.bind(LAST_CHANGE, bucket(entry.kind()), entry.kind(), value, number, 0));
     }
     if (logged) {

@@ -53,15 +53,16 @@ class CqlRegistryTest extends RegistryContract {
     return store.registry();
   }
 
-  @Test
-  void list_cachedAndThenChangedByAnotherServer_isExact() {
+  @ParameterizedTest
+  @ValueSource(strings = {"jobs", "peers", "servers"})
+  void list_changedByAnotherServer_isExact(String kind) {
     try (CqlPinStore other =
         CqlPinStore.open(cql, new PinRules(RetryPolicy.DEFAULT), Clock.systemUTC(), "other")) {
-      assertEquals(Set.of(), store.registry().list("jobs", "", 9).keySet());
-      other.registry().put("jobs", "a", new byte[] {'1'});
-      assertEquals(Set.of("a"), store.registry().list("jobs", "", 9).keySet());
-      other.registry().remove("jobs", "a");
-      assertEquals(Set.of(), store.registry().list("jobs", "", 9).keySet());
+      assertEquals(Set.of(), store.registry().list(kind, "", 9).keySet());
+      other.registry().put(kind, "a", new byte[] {'1'});
+      assertEquals(Set.of("a"), store.registry().list(kind, "", 9).keySet());
+      other.registry().remove(kind, "a");
+      assertEquals(Set.of(), store.registry().list(kind, "", 9).keySet());
     }
   }
 
