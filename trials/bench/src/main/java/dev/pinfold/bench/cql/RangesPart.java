@@ -56,6 +56,10 @@ final class RangesPart {
 
   private static final List<String> HOLDERS = PinLines.PEERS.subList(0, 2);
   private static final Duration WINDOW = Duration.ofSeconds(20);
+
+  /// Contains one scrape, as with the default interval of Prometheus.
+  private static final Duration IDLE_WINDOW = Duration.ofMinutes(1);
+
   private static final Poll POLL = Poll.every(1_000, Duration.ofHours(2));
   private static final Predicate<String> PINS = labels -> labels.contains("\"pins\"");
 
@@ -87,7 +91,7 @@ final class RangesPart {
       while (servers.count() < plan.firstServers()) {
         servers.add();
       }
-      try (SimulatedPeers _ = SimulatedPeers.idle(servers.first());
+      try (SimulatedPeers _ = SimulatedPeers.resting(servers.first());
           CqlPinStore store = BenchRing.store(ring.open(KEYSPACE, 1), Clock.systemUTC(), "bench")) {
         subscribe(store);
         awaitBackup(start);
@@ -108,12 +112,12 @@ final class RangesPart {
       servers.add();
     }
     awaitRest();
-    double[] idle = servers.during(_ -> true, () -> Thread.sleep(WINDOW));
+    double[] idle = servers.during(_ -> true, () -> Thread.sleep(IDLE_WINDOW));
     figure(
         "statements of a server without changes",
-        Arrays.stream(idle).average().orElseThrow() / WINDOW.toSeconds(),
+        Arrays.stream(idle).average().orElseThrow() / IDLE_WINDOW.toSeconds(),
         "/s",
-        null);
+        Goal.atMost(20));
     changes(store, idle);
     figure("live heap of a server", servers.last().liveHeapBytes() / 1e6, "MB", null);
     repairs(store);
@@ -243,7 +247,7 @@ final class RangesPart {
               // The changes are archived.
               Thread.sleep(WINDOW);
             });
-    double windows = secondsSince(start) / WINDOW.toSeconds();
+    double windows = secondsSince(start) / IDLE_WINDOW.toSeconds();
     Arrays.setAll(sent, i -> sent[i] - idle[i] * windows);
     double perChange = Arrays.stream(sent).sum() / (3 * pins);
     singlePerChange = servers.count() == 1 ? perChange : singlePerChange;

@@ -2,6 +2,7 @@ package dev.pinfold.bench.served.harness;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.pinfold.bench.PinLines;
+import dev.pinfold.pins.service.ServiceSettings;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -25,18 +26,26 @@ public final class SimulatedPeers implements AutoCloseable {
   private final List<Future<?>> tasks = new ArrayList<>();
   private final Map<String, JsonNode> confirmations = new ConcurrentHashMap<>();
 
-  private SimulatedPeers(List<ServerProcess> servers, List<String> ids, String kind)
+  private SimulatedPeers(
+      List<ServerProcess> servers, List<String> ids, String kind, Duration heartbeat)
       throws IOException, InterruptedException {
     this.servers = servers;
     this.ids = ids;
     this.kind = kind;
     sendHeartbeats();
-    tasks.add(threads.submit(this::keepAlive));
+    tasks.add(threads.submit(() -> keepAlive(heartbeat)));
   }
 
   /// Starts the peers of [PinLines]. Their assignments stay queued.
   public static SimulatedPeers idle(ServerProcess server) throws IOException, InterruptedException {
     return idle(server, PinLines.PEERS);
+  }
+
+  /// Starts the peers of [PinLines], which send heartbeats only as often as agents do by default.
+  public static SimulatedPeers resting(ServerProcess server)
+      throws IOException, InterruptedException {
+    return new SimulatedPeers(
+        List.of(server), PinLines.PEERS, SIMULATED, ServiceSettings.DEFAULT.heartbeat());
   }
 
   /// Starts peers that only send heartbeats.
@@ -48,7 +57,7 @@ public final class SimulatedPeers implements AutoCloseable {
   /// Starts idle peers with the given value of the tag `kind`.
   public static SimulatedPeers idle(ServerProcess server, List<String> ids, String kind)
       throws IOException, InterruptedException {
-    return new SimulatedPeers(List.of(server), ids, kind);
+    return new SimulatedPeers(List.of(server), ids, kind, HEARTBEAT);
   }
 
   /// Starts peers that finish their assignments.
@@ -57,7 +66,7 @@ public final class SimulatedPeers implements AutoCloseable {
   public static SimulatedPeers working(
       List<ServerProcess> servers, List<String> ids, Duration batchTime)
       throws IOException, InterruptedException {
-    SimulatedPeers peers = new SimulatedPeers(servers, ids, SIMULATED);
+    SimulatedPeers peers = new SimulatedPeers(servers, ids, SIMULATED, HEARTBEAT);
     ids.forEach(id -> peers.tasks.add(peers.threads.submit(() -> peers.work(id, batchTime))));
     return peers;
   }
@@ -85,9 +94,9 @@ public final class SimulatedPeers implements AutoCloseable {
     }
   }
 
-  private Void keepAlive() throws IOException, InterruptedException {
+  private Void keepAlive(Duration heartbeat) throws IOException, InterruptedException {
     while (true) {
-      Thread.sleep(HEARTBEAT);
+      Thread.sleep(heartbeat);
       sendHeartbeats();
     }
   }
