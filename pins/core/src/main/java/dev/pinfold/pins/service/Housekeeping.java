@@ -106,7 +106,7 @@ public final class Housekeeping implements AutoCloseable {
                             peers::olderWrite,
                             clock)
                         ::step),
-                task(
+                seldom(
                     "placement-policy",
                     new PolicyWatch(
                             registry,
@@ -114,7 +114,7 @@ public final class Housekeeping implements AutoCloseable {
                             peers::topology,
                             sweeps::visitAll)
                         ::step),
-                task("class-alerts", services.classAlerts()::step),
+                seldom("class-alerts", services.classAlerts()::step),
                 divided(
                     "tiers",
                     range ->
@@ -147,6 +147,12 @@ public final class Housekeeping implements AutoCloseable {
   /// Creates a task that one server of the store runs.
   private PeriodicTask single(String name, BooleanSupplier step) {
     return task(name, () -> ranges.holds(name) && step.getAsBoolean());
+  }
+
+  /// Creates a task for which no client waits. It skips most rounds if the store is remote.
+  private PeriodicTask seldom(String name, BooleanSupplier step) {
+    Interval polls = new Interval(services.clock(), store.idlePollInterval().multipliedBy(3));
+    return task(name, () -> polls.take() && step.getAsBoolean());
   }
 
   /// Creates a task that has one step for each range of this server.

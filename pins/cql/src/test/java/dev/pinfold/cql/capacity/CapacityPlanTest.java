@@ -182,7 +182,7 @@ class CapacityPlanTest {
     Set<String> missing = new TreeSet<>();
     Pattern declaration =
         Pattern.compile(
-            "(new BackupTask|new PeriodicTask|PeriodicTask.every|\\b(?:task|single|divided))\\(\\s*\"([a-z-]+)\"");
+            "(new BackupTask|new PeriodicTask|PeriodicTask.every|\\b(?:task|single|seldom|divided))\\(\\s*\"([a-z-]+)\"");
     for (String module :
         List.of(
             "pins/core",
