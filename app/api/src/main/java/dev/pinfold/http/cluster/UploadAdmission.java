@@ -112,6 +112,11 @@ public final class UploadAdmission implements AutoCloseable {
     }
   }
 
+  /// Returns whether the quota and the daemon's disk now have room for a whole upload.
+  boolean fits(long bytes) {
+    return space.fits(bytes) && bytes - reservation.bytes() <= uploads.quotas().remaining(admitted);
+  }
+
   /// Reserves quota and disk space for the content that has arrived so far.
   void receive(long totalBytes) {
     reserve(totalBytes);

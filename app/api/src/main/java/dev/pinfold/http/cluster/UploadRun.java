@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.pinfold.base.Disk;
 import dev.pinfold.base.ErrorCodes;
+import dev.pinfold.base.Interval;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.content.car.CarReader;
@@ -11,6 +12,7 @@ import dev.pinfold.content.kubo.DaemonProblem;
 import dev.pinfold.http.cluster.UploadCommand.Format;
 import dev.pinfold.http.error.Failure;
 import dev.pinfold.http.fields.ExtensionFields;
+import dev.pinfold.http.form.Arrival;
 import dev.pinfold.http.form.CountingStream;
 import dev.pinfold.http.form.FormConverter;
 import dev.pinfold.http.form.FormConverter.Dialect;
@@ -34,18 +36,22 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// One upload, from its source to the pin requests.
 ///
 /// The form and the daemon's response are both spooled, so the daemon never waits for the client
-/// while it holds its pin lock. A source that is already on disk is not copied again.
+/// while it holds its pin lock. A source that is already on disk is not copied again. An `add`
+/// without a pin takes no lock, so it can follow the spool while the bytes arrive.
 ///
 /// Content is stored unpinned, because a pin by `add` would replace a manual pin of the same CID.
 /// If a garbage collection removes it before it is pinned, it is stored again. Its roots are known
@@ -54,8 +60,8 @@ final class UploadRun implements AutoCloseable {
 
   private static final int ATTEMPTS = 3;
 
-  private static final Duration STALL = Duration.ofSeconds(10);
-  private static final Duration STALL_PER_ENTRY = Duration.ofMillis(1);
+  private static final Logger LOG = LoggerFactory.getLogger(UploadRun.class);
+  private static final Duration CLASS_CHECK_INTERVAL = Duration.ofSeconds(1);
   private static final int ROOT_NAME_CHARS_MAX = 1 << 20;
 
   // The memory for the buffers of an upload, and for a root without its name.
@@ -75,6 +81,7 @@ final class UploadRun implements AutoCloseable {
   private final Dialect dialect;
   private final FormConverter converter;
   private final SpoolFile form;
+  private final Arrival formArrival = new Arrival();
 
   /// The [keys][#key] of the blocks that the upload is known to contain.
   private final SpoolFile blocks;
@@ -89,6 +96,10 @@ final class UploadRun implements AutoCloseable {
   private @Nullable FormTree tree;
 
   private @Nullable String site;
+
+  /// Whether the whole form is in the spool.
+  private boolean spooled;
+
   private long contentBytes;
   private long rootNameChars;
 
@@ -131,14 +142,21 @@ final class UploadRun implements AutoCloseable {
         UploadAdmission admission =
             new UploadAdmission(uploads, owner, source::isWanted, source.reservation())) {
       admission.checkClass(storageClass);
-      receive(admission);
+      boolean early = command.format() == Format.FILES && !dependsOnRoots(storageClass);
+      boolean stored =
+          source.isStored()
+              ? awaitFile(admission, early, storageClass)
+              : receiveForm(admission, early, storageClass);
+      spooled = !source.isStored();
       owner.get().checkMayWrite();
       // The owner's class and the daemon's tags can change while the bytes arrive.
       admission.checkClass(storageClass);
-      if (storageClass.isEmpty() && command.pinned() && uploads.classes().mayReject(owner.get())) {
+      if (dependsOnRoots(storageClass)) {
         admission.checkKeptClasses(predictRoots());
+        storeUnpinned();
+      } else if (!stored) {
+        storeUnpinned();
       }
-      storeUnpinned();
       readResponse(admission);
       if (command.pinned()) {
         protect(admission);
@@ -158,6 +176,11 @@ final class UploadRun implements AutoCloseable {
         uploads.daemon().sync();
       }
     }
+  }
+
+  /// Returns whether the roots decide if the daemon may store the content.
+  private boolean dependsOnRoots(String storageClass) {
+    return storageClass.isEmpty() && command.pinned() && uploads.classes().mayReject(owner.get());
   }
 
   List<Added> roots() {
@@ -196,21 +219,57 @@ final class UploadRun implements AutoCloseable {
 
   // ---- from the client to the spool
 
-  private void receive(UploadAdmission admission) {
-    if (!source.isStored()) {
-      if (command.format() != Format.CARS) {
-        admission.reserve(source.length() - FormConverter.OVERHEAD_BYTES_MAX);
-      }
-      uploads.spool().check(ownerNumber, source.length());
-    } else if (command.format() != Format.CARS) {
+  /// Waits for the file of a resumable upload, and returns whether the daemon has stored it.
+  private boolean awaitFile(UploadAdmission admission, boolean early, String storageClass) {
+    if (command.format() == Format.CARS) {
+      convert(admission, OutputStream.nullOutputStream());
+    } else {
       admission.receive(source.length());
-      return;
     }
+    Arrival arrival = source.arrival();
+    if (arrival == null) {
+      return false;
+    }
+    boolean stored = early && storeEarly(arrival, admission, storageClass);
     try {
-      source.convert(
-          converter,
-          (name, content, out) -> copy(admission, name, content, out),
-          source.isStored() ? OutputStream.nullOutputStream() : form);
+      arrival.awaitEnd();
+    } catch (IOException e) {
+      throw new ProblemException(
+          Problem.of(Problem.Kind.INVALID, ErrorCodes.UPLOAD_INCOMPLETE, "The upload has paused."),
+          e);
+    }
+    return stored;
+  }
+
+  /// Spools a form, and returns whether the daemon has stored it. A form that may exceed a limit is
+  /// not stored early, so that its rejection leaves no blocks.
+  private boolean receiveForm(UploadAdmission admission, boolean early, String storageClass) {
+    if (command.format() != Format.CARS) {
+      admission.reserve(source.length() - FormConverter.OVERHEAD_BYTES_MAX);
+    }
+    uploads.spool().check(ownerNumber, source.length());
+    if (!early || source.length() < Arrival.BYTES_MIN || !admission.fits(source.length())) {
+      convert(admission, form);
+      return false;
+    }
+    CompletableFuture<Boolean> stored =
+        CompletableFuture.supplyAsync(
+            () -> storeEarly(formArrival, admission, storageClass),
+            Thread.ofPlatform().name("upload-store").daemon()::start);
+    try {
+      convert(admission, form);
+      formArrival.complete();
+    } finally {
+      formArrival.abandon();
+      // The call uses the spool files, which are closed after a failure.
+      stored.join();
+    }
+    return stored.join();
+  }
+
+  private void convert(UploadAdmission admission, OutputStream spool) {
+    try {
+      source.convert(converter, (name, content, out) -> copy(admission, name, content, out), spool);
     } catch (IOException e) {
       throw Disk.failure(e, "access the upload spool");
     }
@@ -227,6 +286,7 @@ final class UploadRun implements AutoCloseable {
         bytes -> {
           contentBytes += bytes;
           admission.receive(contentBytes);
+          formArrival.advance(form.size());
         };
     if (command.format() != Format.CARS) {
       new CountingStream(content, count).transferTo(out);
@@ -282,31 +342,6 @@ final class UploadRun implements AutoCloseable {
 
   // ---- from the spool to the daemon
 
-  /// Detects an `add` that has lost a directory's entries to a garbage collection. Kubo reads them
-  /// again after the last file, and then searches the network until the call times out.
-  private static final class StallDetector {
-    private final AtomicLong entries = new AtomicLong();
-    private volatile long progressed = System.nanoTime();
-    private volatile boolean stalled;
-
-    void progress() {
-      progressed = System.nanoTime();
-    }
-
-    void entry() {
-      progress();
-      entries.incrementAndGet();
-    }
-
-    boolean check() {
-      long limit = STALL.plus(STALL_PER_ENTRY.multipliedBy(entries.get())).toNanos();
-      if (entries.get() > 0 && System.nanoTime() - progressed > limit) {
-        stalled = true;
-      }
-      return stalled;
-    }
-  }
-
   /// Returns the roots without storing a block. A repeated upload keeps the class of its existing
   /// request, so the roots decide whether the daemon may store it.
   private List<Cid> predictRoots() {
@@ -322,7 +357,7 @@ final class UploadRun implements AutoCloseable {
           .raise();
     }
 
-    store(unpinned() + "&only-hash=true", new StallDetector(), source::isWanted);
+    storeAgain(unpinned() + "&only-hash=true");
     List<Cid> predicted =
         response.lines().map(command::read).filter(command::isRoot).map(Added::cid).toList();
     discardResponse();
@@ -334,13 +369,40 @@ final class UploadRun implements AutoCloseable {
     response = uploads.spool().newFile(ownerNumber);
   }
 
+  /// Stores the bytes while they arrive. Returns false after any failure, and a later call then
+  /// repeats the work or reports the cause.
+  private boolean storeEarly(Arrival arrival, UploadAdmission admission, String storageClass) {
+    StallDetector stall = new StallDetector();
+    Interval classChecks = Interval.started(uploads.clock(), CLASS_CHECK_INTERVAL);
+    try {
+      store(
+          unpinned(),
+          stall,
+          // A request cannot be tested for a disconnect while its body is read.
+          () -> arrival.isOpen() || (!arrival.isAbandoned() && source.isWanted() && !stall.check()),
+          in ->
+              new CountingStream(
+                  source.isStored() ? in : arrival.follow(in),
+                  _ -> {
+                    if (classChecks.take()) {
+                      admission.checkClass(storageClass);
+                    }
+                  }));
+      return true;
+    } catch (RuntimeException e) {
+      LOG.debug("an upload could not be stored while it arrived", e);
+      discardResponse();
+      return false;
+    }
+  }
+
   private void storeUnpinned() {
     StallDetector stall = new StallDetector();
     boolean watched = command.pinned() && command.format() == Format.FILES;
     try {
-      store(unpinned(), stall, () -> source.isWanted() && !(watched && stall.check()));
+      store(unpinned(), stall, () -> source.isWanted() && !(watched && stall.check()), in -> in);
     } catch (ProblemException e) {
-      if (!stall.stalled) {
+      if (!stall.hasStalled()) {
         throw e;
       }
       // This yields the roots. Their measurement then fails, and the content is stored again.
@@ -354,14 +416,18 @@ final class UploadRun implements AutoCloseable {
 
   private void storeAgain(String options) {
     discardResponse();
-    store(options, new StallDetector(), source::isWanted);
+    store(options, new StallDetector(), source::isWanted, in -> in);
   }
 
-  private void store(String options, StallDetector stall, BooleanSupplier wanted) {
+  private void store(
+      String options,
+      StallDetector stall,
+      BooleanSupplier wanted,
+      UnaryOperator<InputStream> filter) {
     long seconds =
         TIMEOUT_SECONDS
-            + (source.isStored() ? source.length() : form.size()) / BYTES_PER_SECOND_MIN
-            + (source.isStored() ? source.filesMax() : converter.files()) / FILES_PER_SECOND_MIN;
+            + (spooled ? form.size() : source.length()) / BYTES_PER_SECOND_MIN
+            + (spooled ? converter.files() : source.filesMax()) / FILES_PER_SECOND_MIN;
     String query =
         (command.query().isEmpty() ? "" : command.query() + "&")
             + options
@@ -379,7 +445,8 @@ final class UploadRun implements AutoCloseable {
               command.format().command,
               query,
               sent.contentType(),
-              new CountingStream(pipe == null ? form.read() : pipe, _ -> stall.progress()),
+              new CountingStream(
+                  filter.apply(pipe == null ? form.read() : pipe), _ -> stall.progress()),
               line -> {
                 Added item = command.read(new String(line, UTF_8));
                 if (command.isRoot(item)) {

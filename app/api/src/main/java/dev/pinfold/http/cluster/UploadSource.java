@@ -1,6 +1,7 @@
 package dev.pinfold.http.cluster;
 
 import dev.pinfold.http.Query;
+import dev.pinfold.http.form.Arrival;
 import dev.pinfold.http.form.FormConverter;
 import dev.pinfold.pins.quotas.Reservations;
 import java.io.IOException;
@@ -26,6 +27,11 @@ public interface UploadSource {
   /// thread.
   default boolean isStored() {
     return reservation() != null;
+  }
+
+  /// Returns the progress of a resumable upload whose bytes are still arriving, or null.
+  default @Nullable Arrival arrival() {
+    return null;
   }
 
   /// Returns an upper bound for the number of files, without reading them.

@@ -22,6 +22,12 @@ final class UploadSpace implements AutoCloseable {
     this.running = running;
   }
 
+  /// Returns whether an upload of this size would now fit beside the others.
+  boolean fits(long bytes) {
+    long free = space.unusedBytes();
+    return free == PeerSpace.UNKNOWN || running.get() - own + bytes <= free;
+  }
+
   /// Grows the upload to at least this size.
   ///
   /// @throws ProblemException `disk_full`

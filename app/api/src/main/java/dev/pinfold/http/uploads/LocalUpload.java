@@ -1,6 +1,7 @@
 package dev.pinfold.http.uploads;
 
 import dev.pinfold.base.Disk;
+import dev.pinfold.http.form.Arrival;
 import dev.pinfold.http.form.Spool;
 import java.io.IOException;
 import java.util.Objects;
@@ -9,6 +10,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// This server's state of an unfinished upload: its spool space, its file, and the one request or
@@ -30,6 +32,9 @@ final class LocalUpload {
   /// The synced length while the file is closed; -1 if it must be read from the file.
   private long offset = -1;
 
+  /// The progress that the first task may follow.
+  private final Arrival arrival = new Arrival();
+
   private @Nullable Task task;
   private @Nullable Thread thread;
   private volatile boolean closed;
@@ -44,6 +49,7 @@ final class LocalUpload {
   /// Continues with another file.
   synchronized void switchTo(String other) {
     if (!other.equals(name)) {
+      arrival.abandon();
       release(writer);
       name = other;
       offset = -1;
@@ -84,6 +90,7 @@ final class LocalUpload {
     } catch (IOException e) {
       throw Disk.failure(e, "open the file of an upload");
     }
+    arrival.advance(current);
     writer = new Object();
     return writer;
   }
@@ -96,6 +103,7 @@ final class LocalUpload {
     try {
       file.append(bytes, count);
       claim.written(file.length());
+      arrival.advance(file.length());
     } catch (IOException e) {
       throw Disk.failure(e, "write to the file of an upload");
     }
@@ -118,10 +126,12 @@ final class LocalUpload {
 
   /// A background task that knows whether a request has received its failure.
   private static final class Task extends FutureTask<Boolean> {
+    private final boolean early;
     private volatile boolean reported;
 
-    Task(Runnable work) {
+    Task(Runnable work, boolean early) {
       super(work, true);
+      this.early = early;
     }
 
     @Override
@@ -136,6 +146,20 @@ final class LocalUpload {
     }
   }
 
+  /// Starts a task that follows the bytes while they arrive, and that [#complete] adopts. Each
+  /// attempt reads the file from its start, so there is at most one.
+  synchronized void startEarly(Consumer<Arrival> work) {
+    if (task == null && arrival.isOpen()) {
+      start(new Task(() -> work.accept(arrival), true));
+    }
+  }
+
+  /// Runs [#inBackground] once all bytes have arrived, unless the early task is still following.
+  synchronized Future<?> complete(Runnable work) {
+    arrival.complete();
+    return inBackground(work);
+  }
+
   /// Starts a background task unless one is running, and returns the running task. The task
   /// outlives its request, so a client with a short timeout does not restart it forever. If it
   /// fails between two requests, the second one receives the failure.
@@ -143,11 +167,37 @@ final class LocalUpload {
     if (closed) {
       throw UploadErrors.pending("the upload has just ended or moved to another server");
     }
-    if (task == null || task.state() == Future.State.SUCCESS || task.reported) {
-      task = new Task(work);
-      thread = Thread.ofPlatform().name("resumable-upload").daemon().start(task);
+    boolean abandoned = arrival.abandon();
+    if (task != null
+        && task.state() != Future.State.SUCCESS
+        && !task.reported
+        && !(task.early && abandoned)) {
+      return task;
     }
-    return task;
+    Thread previous = thread;
+    return start(
+        new Task(
+            () -> {
+              await(previous);
+              work.run();
+            },
+            false));
+  }
+
+  private Task start(Task next) {
+    task = next;
+    thread = Thread.ofPlatform().name("resumable-upload").daemon().start(next);
+    return next;
+  }
+
+  private static void await(@Nullable Thread other) {
+    try {
+      if (other != null) {
+        other.join();
+      }
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    }
   }
 
   synchronized boolean isBusy() {
@@ -161,6 +211,7 @@ final class LocalUpload {
   /// Rejects further writes and frees the spool space. The file stays.
   synchronized void close() {
     closed = true;
+    arrival.abandon();
     claim.close();
     release(writer);
   }
@@ -173,11 +224,7 @@ final class LocalUpload {
     }
     if (running != null) {
       running.interrupt();
-      try {
-        running.join();
-      } catch (InterruptedException _) {
-        Thread.currentThread().interrupt();
-      }
     }
+    await(running);
   }
 }

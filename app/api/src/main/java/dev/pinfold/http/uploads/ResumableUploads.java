@@ -2,6 +2,7 @@ package dev.pinfold.http.uploads;
 
 import dev.pinfold.base.MemoryPool;
 import dev.pinfold.http.cluster.UploadHandler;
+import dev.pinfold.http.form.Arrival;
 import dev.pinfold.http.form.Spool;
 import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.quotas.Reservations;
@@ -296,29 +297,53 @@ public final class ResumableUploads implements AutoCloseable {
     }
   }
 
+  /// Lets the daemon store a large upload while its bytes arrive. A failure before the last byte
+  /// has no effect, because [#complete] then starts again.
+  void storeEarly(UploadRecord record, long offset) {
+    if (record.length() - offset < Arrival.BYTES_MIN || record.grant().settings().content().car()) {
+      return;
+    }
+    LocalUpload upload = localState(record);
+    upload.startEarly(arrival -> {
+      try {
+        pin(record, upload, arrival);
+      } catch (RuntimeException e) {
+        if (!arrival.abandon()) {
+          throw e;
+        }
+        LOG.debug("an upload could not be stored while it arrived", e);
+      }
+    });
+  }
+
   /// Starts to pin an upload whose bytes are all here.
   Future<?> complete(UploadRecord record) {
     LocalUpload upload = localState(record);
-    return upload.inBackground(() -> {
-      // The hold outlasts the stored reservation, which would otherwise count beside the pins.
-      try (Reservations.Hold hold =
-          services.reservations().open(record.grant().owner(), record.id(), record.length())) {
-        UploadRecord current = UploadRecord.find(registry, record.id());
-        if (current != null && current.isOpen() && current.part().equals(record.part())) {
-          finish(
-              current,
-              new UploadCompletion(
-                      services,
-                      current,
-                      hold,
-                      parts.path(current.part()),
-                      () -> !upload.isClosed(),
-                      memory)
-                  .run(handler));
+    return upload.complete(() -> pin(record, upload, null));
+  }
+
+  private void pin(UploadRecord record, LocalUpload upload, @Nullable Arrival arrival) {
+    // The hold outlasts the stored reservation, which would otherwise count beside the pins.
+    try (Reservations.Hold hold =
+        services.reservations().open(record.grant().owner(), record.id(), record.length())) {
+      UploadRecord current = UploadRecord.find(registry, record.id());
+      if (current != null && current.isOpen() && current.part().equals(record.part())) {
+        UploadRecord.State state =
+            new UploadCompletion(
+                    services,
+                    current,
+                    hold,
+                    parts.path(current.part()),
+                    arrival,
+                    () -> !upload.isClosed(),
+                    memory)
+                .run(handler);
+        if (arrival == null || !arrival.abandon()) {
+          finish(current, state);
         }
-        releaseUnlessOpen(record.id());
       }
-    });
+      releaseUnlessOpen(record.id());
+    }
   }
 
   private void finish(UploadRecord record, UploadRecord.State state) {

@@ -290,6 +290,7 @@ final class TusResource {
     long offset = start;
     Instant checked = services.clock().instant();
     try {
+      uploads.storeEarly(record, start);
       for (int count = body.read(buffer); count >= 0; count = body.read(buffer)) {
         if (services.clock().instant().isAfter(checked.plus(RECHECK))) {
           checked = services.clock().instant();

@@ -12,6 +12,7 @@ import dev.pinfold.http.error.ErrorShape;
 import dev.pinfold.http.error.Failure;
 import dev.pinfold.http.error.FailureException;
 import dev.pinfold.http.error.Failures;
+import dev.pinfold.http.form.Arrival;
 import dev.pinfold.http.form.FormConverter;
 import dev.pinfold.http.limit.RequestPermit;
 import dev.pinfold.http.limit.RequestsInFlight;
@@ -31,7 +32,7 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// One attempt to store and pin a resumable upload whose bytes have all arrived.
+/// One attempt to store and pin a resumable upload. It pins only after all bytes have arrived.
 ///
 /// The roots are recorded before their pins are requested. An attempt that finds this record does
 /// not know whether the requests were committed, and decides from the pins and their history.
@@ -48,6 +49,7 @@ final class UploadCompletion implements UploadSource {
   private final UploadMetadata metadata;
   private final Reservations.Hold reservation;
   private final Path file;
+  private final @Nullable Arrival arrival;
   private final BooleanSupplier wanted;
   private final RequestPermit memory;
   private boolean requested;
@@ -57,6 +59,7 @@ final class UploadCompletion implements UploadSource {
       UploadRecord record,
       Reservations.Hold reservation,
       Path file,
+      @Nullable Arrival arrival,
       BooleanSupplier wanted,
       MemoryPool pool) {
     this.reservation = reservation;
@@ -65,6 +68,7 @@ final class UploadCompletion implements UploadSource {
     this.settings = record.grant().settings();
     this.metadata = UploadMetadata.parse(record.metadata());
     this.file = file;
+    this.arrival = arrival;
     this.wanted = wanted;
     this.memory =
         new RequestPermit("owner " + record.grant().caller(), new RequestsInFlight(1), pool);
@@ -188,6 +192,11 @@ final class UploadCompletion implements UploadSource {
   }
 
   @Override
+  public @Nullable Arrival arrival() {
+    return arrival;
+  }
+
+  @Override
   public long filesMax() {
     return metadata.formType() == null ? 1 : UploadSource.super.filesMax();
   }
@@ -196,8 +205,10 @@ final class UploadCompletion implements UploadSource {
   public void convert(FormConverter converter, FormConverter.Copier copier, OutputStream out)
       throws IOException {
     String formType = metadata.formType();
-    try (InputStream in =
-        new BufferedInputStream(PartFile.read(file, record.length()), PartFile.BUFFER_BYTES)) {
+    try (InputStream bytes = PartFile.read(file, record.length())) {
+      InputStream in =
+          new BufferedInputStream(
+              arrival == null ? bytes : arrival.follow(bytes), PartFile.BUFFER_BYTES);
       if (formType == null) {
         converter.wrap(metadata.fileName(), in, copier, out);
       } else {

@@ -56,6 +56,9 @@ public final class HttpListener implements AutoCloseable {
 
   private static final int BUFFER_BYTES = 32 * 1024;
 
+  /// The largest size that Jetty's buffer pool reuses.
+  private static final int INPUT_BUFFER_BYTES = 64 * 1024;
+
   /// The number of concurrent requests on one HTTP/2 connection.
   private static final int STREAMS_MAX = 100;
 
@@ -142,6 +145,7 @@ public final class HttpListener implements AutoCloseable {
     http.setRequestHeaderSize(
         config.limits().headerBytes() + ListenerConfig.Limits.HEADER_SLACK_BYTES);
     http.setOutputBufferSize(BUFFER_BYTES);
+    http.setInputBufferSize(INPUT_BUFFER_BYTES);
     // The router decodes and validates the raw path itself.
     http.setUriCompliance(UriCompliance.UNSAFE);
     if (config.tls() != null) {

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// the deadline passes or the thread is interrupted.
 final class Connection {
 
-  private static final int CHUNK_BYTES = 32 << 10;
+  private static final int CHUNK_BYTES = 128 << 10;
 
   /// A blocking operation.
   interface Operation {
@@ -62,11 +62,10 @@ final class Connection {
 
   /// Performs the TLS handshake on a socket that wraps the channel.
   void secure(SSLSocket socket) throws IOException {
-    guarded(
-        () -> {
-          socket.startHandshake();
-          return 0;
-        });
+    guarded(() -> {
+      socket.startHandshake();
+      return 0;
+    });
     socketIn = socket.getInputStream();
     socketOut = socket.getOutputStream();
   }
@@ -81,11 +80,10 @@ final class Connection {
             .put(head)
             .put(request.content())
             .array();
-    guarded(
-        () -> {
-          socketOut.write(all);
-          return 0;
-        });
+    guarded(() -> {
+      socketOut.write(all);
+      return 0;
+    });
     InputStream stream = request.stream();
     if (stream != null) {
       sending = true;
