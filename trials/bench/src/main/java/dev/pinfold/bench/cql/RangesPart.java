@@ -87,14 +87,13 @@ final class RangesPart {
     try (receiver;
         servers) {
       load();
-      long start = System.nanoTime();
       while (servers.count() < plan.firstServers()) {
         servers.add();
       }
       try (SimulatedPeers _ = SimulatedPeers.resting(servers.first());
           CqlPinStore store = BenchRing.store(ring.open(KEYSPACE, 1), Clock.systemUTC(), "bench")) {
         subscribe(store);
-        awaitBackup(start);
+        awaitBackup();
         backedUp = Instant.now().plusSeconds(1).truncatedTo(ChronoUnit.SECONDS);
         for (int count = plan.firstServers(); count <= plan.servers(); count *= 2) {
           measure(store, count);
@@ -193,12 +192,14 @@ final class RangesPart {
     }
   }
 
-  private void awaitBackup(long start) throws Exception {
+  private void awaitBackup() throws Exception {
     report.note("waiting for the full backup");
     try (Archive opened = new Archive(new DirectoryTarget(servers.archive()), null)) {
       POLL.until("the backup is complete", () -> !Export.list(opened).isEmpty());
+      Export export = Export.list(opened).getFirst();
+      double seconds = Duration.between(export.began(), export.ended()).toMillis() / 1e3;
+      figure("full backup beside the first scans", plan.pins() / seconds, "/s", null);
     }
-    figure("full backup beside the first scans", plan.pins() / secondsSince(start), "/s", null);
   }
 
   private static double secondsSince(long nanos) {
