@@ -29,6 +29,7 @@ import dev.pinfold.pins.service.Owner;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -234,9 +235,7 @@ final class UploadRun implements AutoCloseable {
     try {
       arrival.awaitEnd();
     } catch (IOException e) {
-      throw new ProblemException(
-          Problem.of(Problem.Kind.INVALID, ErrorCodes.UPLOAD_INCOMPLETE, "The upload has paused."),
-          e);
+      throw new UncheckedIOException(e);
     }
     return stored;
   }

@@ -150,7 +150,7 @@ final class LocalUpload {
   /// attempt reads the file from its start, so there is at most one.
   synchronized void startEarly(Consumer<Arrival> work) {
     if (task == null && arrival.isOpen()) {
-      start(new Task(() -> work.accept(arrival), true));
+      Task _ = start(new Task(() -> work.accept(arrival), true));
     }
   }
 

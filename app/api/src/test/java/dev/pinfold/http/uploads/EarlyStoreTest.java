@@ -27,7 +27,7 @@ class EarlyStoreTest extends UploadFixture {
   private static final String TAIL = "\r\n--b--\r\n";
 
   /// What happens while the client pauses.
-  private enum Incident {
+  enum Incident {
     NOTHING,
     COLLECTION,
     DAEMON_RESTART;
