@@ -153,6 +153,13 @@ public record RequestQuery(
     return withStatuses(Set.of()).equals(of(owner));
   }
 
+  /// Returns the name that a query can look up in an index of whole names, or null.
+  public @Nullable String wholeName() {
+    return name != null && name.kind() == NameMatch.Kind.WHOLE && !name.text().isEmpty()
+        ? name.text()
+        : null;
+  }
+
   /// True if a request matches.
   public boolean matches(PinRequest request) {
     if (request.owner() != owner

@@ -63,12 +63,16 @@ final class IndexChooser {
   static NewestFirstCursor open(
       ReadView view, RequestQuery query, NewestFirstCursor.@Nullable Place behind) {
     List<List<Condition>> choices = choices(query);
-    long ofStatuses = requests(view, query.owner(), statuses(query));
-    boolean areFew = !query.statuses().isEmpty() && ofStatuses <= FEW_MAX;
+    if (choices.isEmpty()) {
+      return newest(view, query, ofStatuses(view, query.owner(), statuses(query)), behind);
+    }
+    long ofStatuses =
+        query.statuses().isEmpty()
+            ? Long.MAX_VALUE
+            : requests(view, query.owner(), query.statuses());
+    boolean areFew = ofStatuses <= FEW_MAX;
     List<Condition> lead =
-        areFew || choices.isEmpty()
-            ? ofStatuses(view, query.owner(), statuses(query))
-            : choices.getFirst();
+        areFew ? ofStatuses(view, query.owner(), query.statuses()) : choices.getFirst();
     if (areFew || choices.size() > 1) {
       long least = areFew ? Math.min(ofStatuses, LOOK_MAX) : LOOK_MAX;
       for (List<Condition> choice : choices) {
@@ -167,10 +171,9 @@ final class IndexChooser {
   /// Returns lists of alternatives, apart from the statuses. A match has an entry in each list.
   private static List<List<Condition>> choices(RequestQuery query) {
     List<List<Condition>> choices = new ArrayList<>();
-    NameMatch name = query.name();
-    if (name != null && name.kind() == NameMatch.Kind.WHOLE && !name.text().isEmpty()) {
-      choices.add(
-          List.of(new Condition(PinIndexes.BY_NAME, List.of(NameMatch.lowerCase(name.text())))));
+    String name = query.wholeName();
+    if (name != null) {
+      choices.add(List.of(new Condition(PinIndexes.BY_NAME, List.of(NameMatch.lowerCase(name)))));
     }
     conditions(query).forEach(condition -> choices.add(List.of(condition)));
     // The index has no entries for the normal priority.

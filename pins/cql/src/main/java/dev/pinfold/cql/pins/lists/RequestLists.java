@@ -37,9 +37,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Queries an owner's requests, newest first.
 ///
-/// The most selective condition determines the index. In order of preference, these are: CIDs, a
-/// metadata entry or tag, an exact name, uncommon priorities, and statuses. Without any of them,
-/// the query scans all of the owner's requests. Each result is validated against the current
+/// The most selective condition determines the index. In order of preference, these are: CIDs, the
+/// rarest exact name, metadata entry or tag, uncommon priorities, and statuses. Without any of
+/// them, the query scans all of the owner's requests. Each result is validated against the current
 /// request and the whole query, so the cost of a substring search grows with the number of requests
 /// scanned.
 final class RequestLists {
@@ -242,10 +242,6 @@ final class RequestLists {
     if (!conditions.isEmpty()) {
       return List.of(shortest(conditions, from, to));
     }
-    NameMatch name = query.name();
-    if (name != null && name.kind() == NameMatch.Kind.WHOLE && !name.text().isEmpty()) {
-      return List.of(Entries.name(owner, name.text()));
-    }
     boolean areFew = !query.priorities().isEmpty() && !query.priorities().contains(Priority.NORMAL);
     if (areFew && isWhole.getAsBoolean()) {
       return query.priorities().stream()
@@ -261,6 +257,10 @@ final class RequestLists {
   /// Lists of which each has all requests of a query.
   private List<ListKey> conditions(RequestQuery query) {
     List<ListKey> conditions = new ArrayList<>();
+    String name = query.wholeName();
+    if (name != null) {
+      conditions.add(Entries.name(query.owner(), name));
+    }
     query
         .metadata()
         .forEach((key, value) -> conditions.add(Entries.metadata(query.owner(), key, value)));
@@ -284,6 +284,9 @@ final class RequestLists {
       if (entries < least) {
         best = list;
         least = entries;
+      }
+      if (least <= LOOK_MIN) {
+        break;
       }
     }
     return best;
