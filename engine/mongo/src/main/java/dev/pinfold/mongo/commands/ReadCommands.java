@@ -171,11 +171,16 @@ final class ReadCommands {
                 request.namespace(),
                 Output.ends(all)
                     ? new Output(request, pipeline).write(all)
-                    : counted(request, pipeline.split(all))
-                        .orElseGet(() -> pipeline.run(request.namespace().collection(), all)));
+                    : run(request, pipeline, pipeline.split(all)));
           }
         };
     return request.server.cursors.open(request, results);
+  }
+
+  private static Stream<BsonDocument> run(
+      Request request, Pipeline pipeline, Pipeline.Split split) {
+    return counted(request, split)
+        .orElseGet(() -> pipeline.run(request.namespace().collection(), split));
   }
 
   /// Answers a pipeline that only counts matches, as `countDocuments` sends it, without reading
