@@ -9,8 +9,8 @@ import java.util.function.Function;
 /// Opens the database of a stopped server, which may be standalone or a Raft member.
 public final class OfflineDatabase {
 
-  /// The default of a server.
-  private static final long JOURNAL_BYTES = 4L << 30;
+  /// Keeps the whole journal. Only the server knows its limit, and applies it at its next start.
+  private static final long JOURNAL_BYTES = 1L << 50;
 
   private OfflineDatabase() {}
 
