@@ -251,6 +251,11 @@ public abstract class ForwardingPinStore implements PinStore {
   }
 
   @Override
+  public long changeMark() {
+    return delegate().changeMark();
+  }
+
+  @Override
   public Map<PinStatus, Long> requestCounts(int owner) {
     return delegate().requestCounts(owner);
   }

@@ -351,6 +351,12 @@ public interface PinStore extends AutoCloseable {
   /// Number of the last change in the feed.
   long lastChange();
 
+  /// Returns a value that differs after any change in the feed. It can cost less than
+  /// [#lastChange], and is not a position.
+  default long changeMark() {
+    return lastChange();
+  }
+
   /// Requests of an owner by status. Exact and maintained: costs one look-up per status.
   Map<PinStatus, Long> requestCounts(int owner);
 

@@ -10,7 +10,7 @@ import java.time.InstantSource;
 public final class CountPolls {
   private final PinStore store;
   private final Interval maxAge;
-  private long lastChange;
+  private long mark;
 
   /// @param skippedMax the idle polls after which the counts are read in any case, because a
   ///   recount can correct them without a change
@@ -24,9 +24,9 @@ public final class CountPolls {
     if (store.idlePollInterval().isZero()) {
       return true;
     }
-    long previous = lastChange;
-    lastChange = store.lastChange();
-    if (lastChange != previous) {
+    long previous = mark;
+    mark = store.changeMark();
+    if (mark != previous) {
       maxAge.expire();
     }
     return maxAge.take();

@@ -32,6 +32,9 @@ public final class ClassAlerts {
   private static final int OWNERS_PER_STEP = 64;
   private static final int SKIPPED_COUNTS_MAX = 200;
 
+  /// Every server of a remote store searches, so each waits longer between its passes.
+  private static final int POLLS_PER_PASS = 20;
+
   /// A firing alert, whose subject is a peer id, a class name or a tier.
   public record Alert(String name, String subject, String message) {}
 
@@ -134,7 +137,9 @@ public final class ClassAlerts {
   /// has found, so the cost of a step does not grow with the number of owners.
   private final class UseSearch {
     private final String name;
-    private final Interval pause = new Interval(clock, RecordCache.TTL);
+    private final Interval pause =
+        new Interval(
+            clock, RecordCache.TTL.plus(store.idlePollInterval().multipliedBy(POLLS_PER_PASS)));
     private final CountPolls polls = new CountPolls(store, clock, SKIPPED_COUNTS_MAX);
     private String after = "";
     private boolean found;

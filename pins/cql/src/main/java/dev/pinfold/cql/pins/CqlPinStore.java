@@ -624,6 +624,11 @@ public final class CqlPinStore implements MovablePinStore {
   }
 
   @Override
+  public long changeMark() {
+    return progress().end();
+  }
+
+  @Override
   public void awaitSettled() {
     long _ = scans.awaitMoment();
   }

@@ -22,7 +22,7 @@ class CountPollsTest {
             Proxy.newProxyInstance(
                 getClass().getClassLoader(),
                 new Class<?>[] {PinStore.class},
-                (_, method, _) -> method.getName().equals("lastChange") ? lastChange : idlePoll);
+                (_, method, _) -> method.getName().equals("changeMark") ? lastChange : idlePoll);
     return new CountPolls(store, clock, 10);
   }
 

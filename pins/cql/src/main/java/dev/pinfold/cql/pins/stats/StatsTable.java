@@ -106,7 +106,7 @@ public final class StatsTable {
         writes.add(row(one, CID + one.busiestCid(), source, reads + changes, RATE_SECONDS));
       }
     }
-    cql.write(Mutations.joined(writes));
+    cql.write(Mutations.packed(cql, writes));
   }
 
   private BoundStatement row(SlotRange range, String kind, String source, long value, int ttl) {
