@@ -20,7 +20,6 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,8 +27,7 @@ import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
 /// Compares a resumable upload to a server with a 256 MB heap with `ipfs add` on the same daemon.
-///
-/// The first `PATCH` spools all but the last byte. The second one lasts until the pin is requested.
+/// The upload is timed from its first byte to the response, which follows the pin request.
 final class UploadPart {
 
   private static final Poll POLL = Poll.every(100, Duration.ofMinutes(5));
@@ -41,7 +39,7 @@ final class UploadPart {
   private final SplittableRandom random = new SplittableRandom(1);
 
   /// The durations of one round, in seconds.
-  private record Round(double ipfsAdd, double spooling, double storing) {}
+  private record Round(double ipfsAdd, double upload) {}
 
   private UploadPart(Kubo kubo, HttpClient client, ServerProcess server, Path file) {
     this.kubo = kubo;
@@ -74,19 +72,11 @@ final class UploadPart {
       }
       double megabytes = mebibytes * 1.048576;
       double baseline = InTurn.median(rounds, Round::ipfsAdd);
-      double storing = InTurn.median(rounds, Round::storing);
-      double total = InTurn.median(rounds, round -> round.spooling() + round.storing());
+      double upload = InTurn.median(rounds, Round::upload);
       String size = mebibytes + " MiB, ";
       figure(report, size + "ipfs add", megabytes / baseline, "MB/s", null);
-      figure(report, size + "upload without spooling", megabytes / storing, "MB/s", null);
-      figure(report, size + "upload with spooling", megabytes / total, "MB/s", null);
-      figure(
-          report,
-          size + "without spooling / ipfs add",
-          baseline / storing,
-          "times",
-          Goal.atLeast(0.8));
-      figure(report, size + "with spooling / ipfs add", baseline / total, "times", null);
+      figure(report, size + "upload", megabytes / upload, "MB/s", null);
+      figure(report, size + "upload / ipfs add", baseline / upload, "times", Goal.atLeast(0.65));
       figure(
           report,
           "peak resident memory of server and agent",
@@ -110,10 +100,10 @@ final class UploadPart {
     try (OutputStream out = Files.newOutputStream(file)) {
       for (int i = 0; i < mebibytes; i++) {
         random.nextBytes(block);
-        out.write(block, 0, i == mebibytes - 1 ? block.length - 1 : block.length);
+        out.write(block);
       }
     }
-    long length = Files.size(file) + 1;
+    long length = Files.size(file);
     URI uploads = admin("/v1/uploads");
     URI upload =
         uploads.resolve(
@@ -123,20 +113,15 @@ final class UploadPart {
     Disk.sync(file);
 
     long start = System.nanoTime();
-    tus(upload, "PATCH", "Upload-Offset", 0, BodyPublishers.ofFile(file));
-    double spooling = secondsSince(start);
-    start = System.nanoTime();
     String cid =
         header(
-            tus(upload, "PATCH", "Upload-Offset", length - 1, BodyPublishers.ofString("x")),
-            "Pinfold-Cid");
-    double storing = secondsSince(start);
+            tus(upload, "PATCH", "Upload-Offset", 0, BodyPublishers.ofFile(file)), "Pinfold-Cid");
+    double seconds = secondsSince(start);
     POLL.until("the upload is pinned", () -> get("/v1/pins/" + cid).contains("\"pinned\""));
     send(HttpRequest.newBuilder(admin("/v1/owners/cluster/pins/" + cid)).DELETE());
     POLL.until("the upload is unpinned", () -> !kubo.isPinned(cid));
     collect(cid);
 
-    Files.writeString(file, "x", StandardOpenOption.APPEND);
     start = System.nanoTime();
     String added = ipfs("add", "-Q", "--cid-version=1", "--chunker=size-262144", file.toString());
     double ipfsAdd = secondsSince(start);
@@ -145,7 +130,7 @@ final class UploadPart {
     }
     ipfs("pin", "rm", cid);
     collect(cid);
-    return new Round(ipfsAdd, spooling, storing);
+    return new Round(ipfsAdd, seconds);
   }
 
   private static double secondsSince(long nanos) {
