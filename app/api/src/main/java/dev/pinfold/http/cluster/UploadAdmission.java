@@ -112,7 +112,7 @@ public final class UploadAdmission implements AutoCloseable {
     }
   }
 
-  /// Returns whether the quota and the daemon's disk now have room for a whole upload.
+  /// Returns whether a whole upload now fits the quota and the daemon's free disk space.
   boolean fits(long bytes) {
     return space.fits(bytes) && bytes - reservation.bytes() <= uploads.quotas().remaining(admitted);
   }

@@ -109,14 +109,8 @@ public final class Arrival {
 
   /// Returns a stream that reads the file from its start, and waits for bytes that are missing.
   public InputStream follow(InputStream file) {
-    return new InputStream() {
+    return new BulkInputStream() {
       private long position;
-
-      @Override
-      public int read() throws IOException {
-        byte[] one = new byte[1];
-        return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
-      }
 
       @Override
       public int read(byte[] bytes, int offset, int length) throws IOException {

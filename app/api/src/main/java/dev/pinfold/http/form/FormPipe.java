@@ -3,7 +3,6 @@ package dev.pinfold.http.form;
 import dev.pinfold.base.Disk;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.InterruptedIOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
@@ -15,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Reads a form while another thread writes it, in constant memory. A failure of the writer is
 /// thrown to the reader. One thread may read while another closes the pipe.
-public final class FormPipe extends InputStream {
+public final class FormPipe extends BulkInputStream {
 
   private static final int CHUNK_BYTES = 128 << 10;
   private static final int QUEUED_MAX = 4;
@@ -89,12 +88,6 @@ public final class FormPipe extends InputStream {
   private static InterruptedIOException interrupted() {
     Thread.currentThread().interrupt();
     return new InterruptedIOException();
-  }
-
-  @Override
-  public int read() throws IOException {
-    byte[] one = new byte[1];
-    return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
   }
 
   @Override

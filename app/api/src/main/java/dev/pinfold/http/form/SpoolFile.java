@@ -89,14 +89,8 @@ public final class SpoolFile extends OutputStream {
 
   /// Reads the file from its start. The result needs no closing.
   public InputStream read() {
-    return new InputStream() {
+    return new BulkInputStream() {
       private long position;
-
-      @Override
-      public int read() {
-        byte[] one = new byte[1];
-        return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
-      }
 
       @Override
       public int read(byte[] bytes, int offset, int length) {

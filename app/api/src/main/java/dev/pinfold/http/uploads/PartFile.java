@@ -1,5 +1,6 @@
 package dev.pinfold.http.uploads;
 
+import dev.pinfold.http.form.BulkInputStream;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
@@ -82,14 +83,8 @@ final class PartFile implements Closeable {
   /// Reads the first `length` bytes of a file.
   static InputStream read(Path path, long length) throws IOException {
     RandomAccessFile file = new RandomAccessFile(path.toFile(), "r");
-    return new InputStream() {
+    return new BulkInputStream() {
       private long position;
-
-      @Override
-      public int read() throws IOException {
-        byte[] one = new byte[1];
-        return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
-      }
 
       @Override
       public int read(byte[] bytes, int offset, int wanted) throws IOException {
