@@ -34,11 +34,8 @@ record KeyspaceContent(Supplier<Backend> store, ChangeHistory history, Clock clo
         LOG.atInfo()
             .addKeyValue("part", (part + 1) + "/" + plan.parts())
             .log("writing a part of the keyspace backup");
-        // The change of a pin may be numbered after the end of the backup, or be archived as a
-        // delta. The backup therefore needs a state from before it.
-        long start = Math.max(plan.change(), history.settled());
-        BackupLines.pins(
-            store.get(), part, plan.parts(), sink, cid -> history.writePin(cid, start, sink));
+        store.get().pins().awaitSettled();
+        history.writePins(range, Math.max(plan.change(), history.settled()), sink);
       }
       case RECORDS -> BackupLines.records(store.get(), range, sink);
       case USAGE -> BackupLines.usage(store.get(), range, clock, sink);

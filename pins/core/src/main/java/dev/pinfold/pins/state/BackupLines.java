@@ -1,13 +1,9 @@
 package dev.pinfold.pins.state;
 
-import dev.pinfold.base.MemoryPool;
-import dev.pinfold.model.Cid;
-import dev.pinfold.model.Pin;
 import dev.pinfold.model.RequestId;
 import dev.pinfold.pins.KeyRange;
 import dev.pinfold.pins.PastOperation;
 import dev.pinfold.pins.PinImage;
-import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.move.Backend;
 import dev.pinfold.pins.records.RecordKind;
 import dev.pinfold.pins.service.LedgerRecords;
@@ -17,7 +13,6 @@ import dev.pinfold.pins.usage.UsageCounters;
 import java.time.Clock;
 import java.time.Instant;
 import java.time.LocalDate;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
@@ -26,7 +21,6 @@ import org.jspecify.annotations.Nullable;
 /// Encodes the lines of a keyspace backup for [StateImport]: its parts, and the changes that follow
 /// them. Each result ends with a line break.
 public final class BackupLines {
-  private static final int PINS = 500;
   private static final int READ_ATTEMPTS = 5;
 
   private BackupLines() {}
@@ -38,31 +32,6 @@ public final class BackupLines {
 
   public static byte[] trailer(long lines) {
     return bytes(StateLine.of(new StateLine.End(lines)));
-  }
-
-  /// Writes the pins of one of several ranges.
-  ///
-  /// @param changed receives the pins that change meanwhile, which the caller has to write
-  public static void pins(
-      Backend from, int range, int ranges, Consumer<byte[]> sink, Consumer<Cid> changed) {
-    StateExport export = new StateExport(from, sink);
-    List<PinStore.PinScan> scans = from.pins().scan(ranges);
-    try {
-      List<Pin> page = new ArrayList<>();
-      long bytes = 0;
-      for (Pin pin = scans.get(range).next(); pin != null; pin = scans.get(range).next()) {
-        page.add(pin);
-        bytes += pin.heapBytes();
-        if (page.size() == PINS || bytes >= MemoryPool.batchBytes()) {
-          export.images(page).forEach(changed);
-          page.clear();
-          bytes = 0;
-        }
-      }
-      export.images(page).forEach(changed);
-    } finally {
-      scans.forEach(PinStore.PinScan::close);
-    }
   }
 
   /// Writes a range's share of the scattered records. The first range also gets all other records,

@@ -114,21 +114,13 @@ public final class StateExport {
     images(now.stream().filter(Objects::nonNull).toList());
   }
 
-  /// Writes pins, and returns those that it omitted because they have changed.
-  Set<Cid> images(List<Pin> pins) {
-    Set<Cid> omitted = new HashSet<>();
-    pins.forEach(pin -> omitted.add(pin.cid()));
+  /// Writes pins, except those that have changed since they were read.
+  private void images(List<Pin> pins) {
     PinBatches.forEachImage(
         from.pins(),
         pins,
         PinImage.EVENTS_MAX,
-        images -> {
-          for (PinImage image : images) {
-            line(StateLine.of(image));
-            omitted.remove(image.cid());
-          }
-        });
-    return omitted;
+        images -> images.forEach(image -> line(StateLine.of(image))));
   }
 
   private void openDay(int owner, LocalDate day, UsageChange change) {

@@ -3,6 +3,7 @@ package dev.pinfold.cql.pins;
 import dev.pinfold.base.Problem;
 import dev.pinfold.cql.pins.changes.ChangeLog;
 import dev.pinfold.cql.pins.changes.Events;
+import dev.pinfold.cql.pins.changes.FeedPayload;
 import dev.pinfold.cql.pins.changes.FeedSegment;
 import dev.pinfold.cql.pins.lists.ListWrites;
 import dev.pinfold.cql.pins.rows.PrimaryRowReader;
@@ -172,7 +173,9 @@ final class Attempt {
         cid,
         after == null,
         plan.at(),
-        happened,
+        operation == null
+            ? new FeedPayload(happened, "", 0)
+            : new FeedPayload(happened, operation.id(), operation.owner()),
         () ->
             proposal instanceof Installed
                 ? IntStream.empty()

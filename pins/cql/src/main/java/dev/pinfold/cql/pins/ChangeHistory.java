@@ -6,6 +6,7 @@ import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.cql.pins.changes.Events;
 import dev.pinfold.cql.pins.changes.FeedReader;
+import dev.pinfold.cql.pins.changes.FeedReader.Entry;
 import dev.pinfold.cql.pins.rows.History;
 import dev.pinfold.cql.pins.rows.PrimaryRowReader;
 import dev.pinfold.cql.pins.rows.PrimaryRowReader.Seen;
@@ -26,7 +27,6 @@ import dev.pinfold.pins.PinStore.PinChange;
 import dev.pinfold.pins.state.BackupLines;
 import dev.pinfold.pins.usage.Usage;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -38,6 +38,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -62,6 +63,9 @@ public final class ChangeHistory {
   private static final int ITEMS_MAX = 5_000;
   private static final long SPAN_MICROS = TimeUnit.MINUTES.toMicros(1);
   private static final int THREADS = 32;
+
+  /// A full backup reads pins with more requests one at a time, to limit its memory.
+  private static final int AHEAD_REQUESTS_MAX = 4;
 
   private static final String CLIENT = "change archive";
 
@@ -90,6 +94,7 @@ public final class ChangeHistory {
   private final LongSupplier micros;
   private final PrimaryRowReader truth;
   private final History history;
+  private final Scans scans;
   private final FormerRequests formerRequests;
   private final Events events;
   private final PastOperations operations;
@@ -101,6 +106,7 @@ public final class ChangeHistory {
       LongSupplier micros,
       PrimaryRowReader truth,
       History history,
+      Scans scans,
       FormerRequests formerRequests,
       Events events,
       PastOperations operations,
@@ -110,6 +116,7 @@ public final class ChangeHistory {
     this.micros = micros;
     this.truth = truth;
     this.history = history;
+    this.scans = scans;
     this.formerRequests = formerRequests;
     this.events = events;
     this.operations = operations;
@@ -136,7 +143,8 @@ public final class ChangeHistory {
             step -> byPin.computeIfAbsent(step.change().cid(), _ -> new ArrayList<>()).add(step));
     long last = span.last();
     runAll(byPin.values(), steps -> write(steps, sink));
-    writeOperations(byPin(span.steps().stream().map(Step::change).toList()), sink);
+    operations.forEach(
+        span.entries(), (past, number) -> sink.accept(BackupLines.operation(past), number));
     registry.changes(
         range,
         after,
@@ -149,14 +157,15 @@ public final class ChangeHistory {
     return last;
   }
 
-  /// All steps up to the number `last`.
-  private record Span(List<Step> steps, long last) {}
+  /// All changes up to the number `last`, and their steps.
+  private record Span(List<Entry> entries, List<Step> steps, long last) {}
 
   /// Returns the next steps, within the limits of one read.
   private Span span(KeyRange range, long after, long target) {
     requireRetained(after);
     long limit = Math.min(target, after + SPAN_MICROS);
-    List<PinChange> page = feed.changes(range, after, limit + 1, CHANGES_MAX).changes();
+    List<Entry> entries = feed.entriesBelow(range, after, limit + 1, CHANGES_MAX);
+    List<PinChange> page = entries.stream().map(Entry::change).toList();
     long last = page.size() < CHANGES_MAX ? limit : page.getLast().number();
     List<Step> included = new ArrayList<>();
     int items = 0;
@@ -167,7 +176,9 @@ public final class ChangeHistory {
         last = items < ITEMS_MAX ? last : step.change().number();
       }
     }
-    return new Span(included, last);
+    long end = last;
+    return new Span(
+        entries.stream().takeWhile(each -> each.change().number() <= end).toList(), included, end);
   }
 
   /// Starts a watch.
@@ -196,11 +207,40 @@ public final class ChangeHistory {
     }
   }
 
-  /// Writes a pin as it was at a settled number, or nothing if it did not exist.
+  /// Writes the pins of a range as they were at a settled number. Their order is always the same,
+  /// so that full backups can share chunks.
   ///
   /// @throws ProblemException `changes_gone`, `pin_too_large`
-  public void writePin(Cid cid, long number, Consumer<byte[]> sink) {
-    Stored state = asOf(cid, history.now(cid), number);
+  public void writePins(KeyRange range, long number, Consumer<byte[]> sink) {
+    scans.forEachPage(range, page -> writePage(page, number, sink));
+    requireRetained(number);
+  }
+
+  private void writePage(Map<Cid, Stored> page, long number, Consumer<byte[]> sink) {
+    Map<Cid, byte[]> ahead = new ConcurrentHashMap<>();
+    runAll(
+        page.entrySet(),
+        each -> {
+          Pin pin = each.getValue().pin();
+          if (pin != null
+              && each.getValue().number() <= number
+              && pin.requests().size() <= AHEAD_REQUESTS_MAX) {
+            writePin(
+                each.getKey(), each.getValue(), number, line -> ahead.put(each.getKey(), line));
+          }
+        });
+    page.forEach((cid, current) -> {
+      byte[] line = ahead.get(cid);
+      if (line == null) {
+        writePin(cid, current, number, sink);
+      } else {
+        sink.accept(line);
+      }
+    });
+  }
+
+  private void writePin(Cid cid, Stored current, long number, Consumer<byte[]> sink) {
+    Stored state = asOf(cid, current, number);
     Pin pin = state.pin();
     if (pin != null) {
       List<PinEvent> happened = upTo(events.numbered(cid, PinImage.EVENTS_MAX), state.number());
@@ -210,7 +250,6 @@ public final class ChangeHistory {
               sink.accept(
                   BackupLines.pin(new PinImage(cid, pin, requests, happened, pin.version()))));
     }
-    requireRetained(number);
   }
 
   /// The events' times would not do, because a change can be applied after one that has started
@@ -222,16 +261,12 @@ public final class ChangeHistory {
         .toList();
   }
 
-  private static Map<Cid, List<PinChange>> byPin(List<PinChange> changes) {
-    return changes.stream().collect(Collectors.groupingBy(PinChange::cid));
-  }
-
   /// Returns the steps in order. Those of one pin end when they alone fill a read.
   private List<Step> steps(List<PinChange> page) {
     Map<Cid, Stored> current = truth.since(page);
     Queue<Step> steps = new ConcurrentLinkedQueue<>();
     runAll(
-        byPin(page).values(),
+        page.stream().collect(Collectors.groupingBy(PinChange::cid)).values(),
         changes -> {
           Cid cid = changes.getFirst().cid();
           Stored now = Objects.requireNonNull(current.get(cid));
@@ -375,24 +410,6 @@ public final class ChangeHistory {
               .with("cid", request.cid()));
     }
     return bytes;
-  }
-
-  /// Writes each operation with its change, which has the time of its claim.
-  private void writeOperations(Map<Cid, List<PinChange>> byPin, ObjLongConsumer<byte[]> sink) {
-    List<Instant> times =
-        byPin.values().stream().flatMap(List::stream).map(PinChange::at).sorted().toList();
-    if (times.isEmpty()) {
-      return;
-    }
-    operations.forEach(
-        times.getFirst(),
-        times.getLast(),
-        byPin.keySet(),
-        past ->
-            byPin.getOrDefault(past.cid(), List.of()).reversed().stream()
-                .filter(change -> change.at().equals(past.at()))
-                .findFirst()
-                .ifPresent(change -> sink.accept(BackupLines.operation(past), change.number())));
   }
 
   private static ProblemException gone(long number) {

@@ -181,6 +181,7 @@ public final class CqlPinStore implements MovablePinStore {
                 cql, slots, writers, known, lists, log, history, batches, fence, completion),
             completion);
     this.operations = new PastOperations(cql, claimed, claims, truth, lists, numbers);
+    this.scans = new Scans(cql, slots, numbers, writers, rows, history);
     this.changeHistory =
         new ChangeHistory(
             feed,
@@ -188,6 +189,7 @@ public final class CqlPinStore implements MovablePinStore {
             writers::micros,
             truth,
             history,
+            scans,
             formerRequests,
             events,
             operations,
@@ -195,7 +197,6 @@ public final class CqlPinStore implements MovablePinStore {
     this.requestEvents = new RequestEventReader(feed, truth, history, formerRequests);
     this.forgetting = new RetentionCleaner(cql, claimed, rows, truth, events, lists, numbers);
 
-    this.scans = new Scans(cql, slots, numbers, writers, rows, history);
     this.check =
         new Check(
             cql,

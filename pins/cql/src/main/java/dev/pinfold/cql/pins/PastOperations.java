@@ -5,6 +5,7 @@ import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.MemoryPool;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.cql.pins.changes.FeedReader;
 import dev.pinfold.cql.pins.lists.Entries;
 import dev.pinfold.cql.pins.lists.ExpiryQueues;
 import dev.pinfold.cql.pins.lists.Forgettable;
@@ -18,14 +19,21 @@ import dev.pinfold.pins.Operation;
 import dev.pinfold.pins.Outcome;
 import dev.pinfold.pins.PastOperation;
 import dev.pinfold.pins.PinStore.OperationPage;
+import dev.pinfold.pins.PinStore.PinChange;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.HashMap;
 import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Set;
-import java.util.function.Consumer;
+import java.util.TreeMap;
+import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// Lists recorded operations in time order. Their ids come from the retention queue, and their
@@ -91,15 +99,44 @@ final class PastOperations {
     return new OperationPage(found, null);
   }
 
-  /// Visits the operations on some pins that were claimed in a period, and possibly later ones.
-  void forEach(Instant first, Instant last, Set<Cid> cids, Consumer<PastOperation> action) {
-    Place from = Place.before(Entries.position(first));
-    while (from != null && from.position() <= Entries.position(last)) {
+  /// Passes the operation of each change that has one to an action, with the change's number.
+  void forEach(List<FeedReader.Entry> changes, ObjLongConsumer<PastOperation> action) {
+    Map<Forgettable.Done, Long> numbered = new LinkedHashMap<>();
+    List<PinChange> unrecorded = new ArrayList<>();
+    for (FeedReader.Entry entry : changes) {
+      PinChange change = entry.change();
+      String id = entry.payload().operation();
+      if (id == null) {
+        unrecorded.add(change);
+      } else if (!id.isEmpty()) {
+        numbered.put(
+            new Forgettable.Done(entry.payload().owner(), id, change.cid(), change.at()),
+            change.number());
+      }
+    }
+    numbered.putAll(search(unrecorded));
+    for (PastOperation past : read(List.copyOf(numbered.keySet()))) {
+      action.accept(past, Objects.requireNonNull(numbered.get(done(past))));
+    }
+  }
+
+  /// Finds the operations of changes in the queue. A change has the time of its operation's claim.
+  private Map<Forgettable.Done, Long> search(List<PinChange> changes) {
+    NavigableMap<Instant, Map<Cid, Long>> byTime = new TreeMap<>();
+    changes.forEach(change ->
+        byTime
+            .computeIfAbsent(change.at(), _ -> new HashMap<>())
+            .put(change.cid(), change.number()));
+    Map<Forgettable.Done, Long> found = new HashMap<>();
+    Place from = byTime.isEmpty() ? null : Place.before(Entries.position(byTime.firstKey()));
+    while (from != null && from.position() <= Entries.position(byTime.lastKey())) {
       ExpiryQueues.Noted noted = lists.noted(from, Entries.PARTS * LOOK_MAX);
-      read(noted.done().stream().filter(each -> cids.contains(each.cid())).toList())
-          .forEach(action);
+      for (Forgettable.Done each : noted.done()) {
+        found.computeIfAbsent(each, _ -> byTime.getOrDefault(each.at(), Map.of()).get(each.cid()));
+      }
       from = noted.next();
     }
+    return found;
   }
 
   /// Reads the outcomes of queued operations, and omits those without one.

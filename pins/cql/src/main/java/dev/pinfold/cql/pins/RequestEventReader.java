@@ -64,7 +64,11 @@ record RequestEventReader(
       Stored state = after.get(i);
       if (isCommand(change, before.get(i), state)) {
         new RequestEventRules(
-                change.number(), change.at(), change.cid(), state.pin(), entries.get(i).events())
+                change.number(),
+                change.at(),
+                change.cid(),
+                state.pin(),
+                entries.get(i).payload().events())
             .eventsOf(RequestChange.between(before.get(i).pin(), state.pin())).stream()
                 .filter(event -> event.isOf(owners))
                 .forEach(event -> events.add(new Unnamed(event, state)));

@@ -2,6 +2,7 @@ package dev.pinfold.cql.pins;
 
 import com.datastax.oss.driver.api.core.cql.Row;
 import dev.pinfold.base.ErrorCodes;
+import dev.pinfold.base.MemoryPool;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.cql.pins.rows.History;
@@ -20,8 +21,11 @@ import dev.pinfold.pins.PinStore.PinScan;
 import java.math.BigInteger;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Scans all pins, ordered by the tokens of their slots, then by CID.
@@ -33,6 +37,7 @@ final class Scans {
   private static final Duration LONGEST_WAIT = Duration.ofSeconds(30);
 
   private static final long PAUSE_MILLIS = 20;
+  private static final int PAGE = 128;
 
   /// Maximum clock skew between nodes.
   private static final long SKEW_MICROS = 1_000_000;
@@ -161,6 +166,25 @@ final class Scans {
   }
 
   // ---- pages
+
+  /// Passes the current rows of a range to an action, including those of removed pins.
+  void forEachPage(KeyRange range, Consumer<Map<Cid, Stored>> action) {
+    RangeReader.Cursor<List<Row>> cursor = scanner.range(range, Integer.MAX_VALUE);
+    Map<Cid, Stored> page = new LinkedHashMap<>();
+    long bytes = 0;
+    for (List<Row> rows = cursor.next(); rows != null; rows = cursor.next()) {
+      Cid cid = PinRows.cid(rows.getFirst());
+      Stored stored = pinRows.stored(cid, rows.getFirst());
+      page.put(cid, stored);
+      bytes += stored.pin() == null ? 0 : stored.pin().heapBytes();
+      if (page.size() == PAGE || bytes >= MemoryPool.batchBytes()) {
+        action.accept(page);
+        page.clear();
+        bytes = 0;
+      }
+    }
+    action.accept(page);
+  }
 
   /// See [dev.pinfold.pins.PinStore#page].
   List<Pin> page(KeyRange range, @Nullable Cid after, int max) {

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertIterableEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.datastax.oss.driver.api.core.cql.Row;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.PinSpec;
@@ -123,6 +124,54 @@ class ChangeHistoryTest {
     }
     assertIterableEquals(seen, lines("{\"pin\""));
     assertEquals(40, lines("{\"operation\"").size());
+  }
+
+  private void wantWithOperation(int number) {
+    PinSpec spec = new PinSpec.Builder().replication(1, 1).build();
+    RequestId id = RequestId.of(System.currentTimeMillis(), 1, number);
+    Command want =
+        new Command.Want(Samples.v1(number), id, true, spec, Instant.EPOCH, Samples.on("a"), null);
+    store
+        .apply(new Submission(want, new Operation(1, "key " + number, new byte[32]), true))
+        .orThrow();
+  }
+
+  @Test
+  void read_changesWithoutRecordedOperations_findsThemInTheQueue() {
+    IntStream.range(0, 5).forEach(this::wantWithOperation);
+    store.awaitSettled();
+    // The feed rows of release 1.0.0 end after their events.
+    for (Row row : cql.rows(cql.prepare("SELECT writer, segment, number FROM feed").bind())) {
+      cql.write(
+          List.of(
+              cql.prepare(
+                      "UPDATE feed SET events = 0x0000 WHERE writer = ? AND segment = ? AND number = ?")
+                  .bind(row.getInt("writer"), row.getLong("segment"), row.getLong("number"))));
+    }
+    IntStream.range(5, 8).forEach(this::wantWithOperation);
+    assertEquals(8, lines("{\"operation\"").size());
+  }
+
+  @Test
+  void writePins_singleRequests_readsEachPinOnceInTheOrderOfAScan() {
+    int pins = 200;
+    IntStream.range(0, pins).forEach(i -> want(Samples.v1(i), 1, "pin " + i));
+    IntStream.rangeClosed(2, 9).forEach(owner -> want(Samples.v1(0), owner, "shared"));
+    store.awaitSettled();
+    long number = store.changeHistory().settled();
+    List<String> expected =
+        store.images(store.page(null, pins), PinImage.EVENTS_MAX).stream()
+            .map(image -> text(BackupLines.pin(image)))
+            .toList();
+    store.apply(new Command.Release(Samples.v1(1), 1, null, Samples.on("a"), null, null)).orThrow();
+    want(Samples.v1(2), 1, "edited later");
+    want(Samples.v1(pins), 1, "added later");
+
+    List<String> lines = new ArrayList<>();
+    cql.severAfter(pins * 3 / 2);
+    store.changeHistory().writePins(KeyRange.ALL, number, line -> lines.add(text(line)));
+    cql.severAfter(Long.MAX_VALUE);
+    assertIterableEquals(expected, lines);
   }
 
   @Test
@@ -250,7 +299,7 @@ class ChangeHistoryTest {
     assertEquals(10, deltas.size());
     assertTrue(deltas.stream().noneMatch(line -> line.contains("first 12")));
     StringBuilder backup = new StringBuilder(text(BackupLines.header(Instant.EPOCH, 1)));
-    store.changeHistory().writePin(cid, exported, line -> backup.append(text(line)));
+    store.changeHistory().writePins(KeyRange.ALL, exported, line -> backup.append(text(line)));
     backup.append(text(BackupLines.trailer(2)));
     // These lines fill a batch, so that the first delta has to read its base from the store.
     IntStream.range(0, 500)

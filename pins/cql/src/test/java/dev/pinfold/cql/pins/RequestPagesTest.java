@@ -237,7 +237,7 @@ class RequestPagesTest {
     reopen();
     ByteArrayOutputStream backup = new ByteArrayOutputStream();
     backup.writeBytes(BackupLines.header(Instant.EPOCH, 1));
-    store.changeHistory().writePin(CID, exported, backup::writeBytes);
+    store.changeHistory().writePins(KeyRange.ALL, exported, backup::writeBytes);
     backup.writeBytes(BackupLines.trailer(2));
     for (long at = exported; at < target; ) {
       at =

@@ -72,8 +72,6 @@ final class KeyspaceServers implements AutoCloseable {
             "webhooks.key-file=" + key,
             "gateway.listen=127.0.0.1:" + ServerProcess.freePorts(1)[0],
             "search.index=never",
-            // With the default, eight full backups delay one small node beyond a lease's renewal.
-            "cql.fan-out=16",
             "reallocate-after=1m",
             "repair.transfers=1000")
         .forEach(setting -> options.add("--set=" + setting));

@@ -9,7 +9,6 @@ import dev.pinfold.cql.session.Cql;
 import dev.pinfold.cql.session.Tokens;
 import dev.pinfold.model.Cid;
 import dev.pinfold.pins.KeyRange;
-import dev.pinfold.pins.PinEvent;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
@@ -105,7 +104,7 @@ public final class ChangeLog {
       Cid cid,
       boolean removed,
       Instant at,
-      List<PinEvent> events,
+      FeedPayload payload,
       Supplier<IntStream> owners) {}
 
   /// Returns a number that no change of this writer id exceeds.
@@ -175,15 +174,14 @@ public final class ChangeLog {
             .setByteBuffer("cid", ByteBuffer.wrap(intent.cid().bytes()))
             .setBoolean("removed", intent.removed())
             .setInstant("at", intent.at())
+            .setByteBuffer("events", intent.payload().encode())
             .setLong("stamp", intent.number())
             .build();
-    ByteBuffer events = Events.encode(intent.events());
-    BoundStatement whole = events == null ? row : row.setByteBuffer("events", events);
     int[] lanes = lanes(into, intent).toArray();
     for (int i = 1; i < lanes.length; i++) {
       countCopy(lanes[i]);
     }
-    return IntStream.of(lanes).mapToObj(lane -> whole.setInt("writer", lane)).toList();
+    return IntStream.of(lanes).mapToObj(lane -> row.setInt("writer", lane)).toList();
   }
 
   private synchronized void countCopy(int lane) {

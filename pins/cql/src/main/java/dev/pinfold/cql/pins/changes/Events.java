@@ -8,18 +8,11 @@ import dev.pinfold.cql.pins.rows.Slots;
 import dev.pinfold.cql.session.Cql;
 import dev.pinfold.model.Cid;
 import dev.pinfold.pins.PinEvent;
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
-import java.io.DataInputStream;
-import java.io.DataOutputStream;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 
 /// The events of each CID, in the table `pin_events`.
 ///
@@ -191,51 +184,5 @@ public final class Events {
         .boundStatementBuilder()
         .setInt("slot", slots.of(cid))
         .setByteBuffer("cid", ByteBuffer.wrap(cid.bytes()));
-  }
-
-  // ---- encoding in the feed
-
-  /// Null for an empty list.
-  static @Nullable ByteBuffer encode(List<PinEvent> events) {
-    if (events.isEmpty()) {
-      return null;
-    }
-    ByteArrayOutputStream bytes = new ByteArrayOutputStream(64 * events.size());
-    try (DataOutputStream out = new DataOutputStream(bytes)) {
-      out.writeShort(events.size());
-      for (PinEvent event : events) {
-        out.writeLong(event.at().toEpochMilli());
-        out.writeByte(event.kind().number());
-        out.writeInt(event.owner());
-        out.writeUTF(event.peer());
-        out.writeUTF(event.details());
-      }
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-    return ByteBuffer.wrap(bytes.toByteArray());
-  }
-
-  public static List<PinEvent> decode(@Nullable ByteBuffer encoded) {
-    if (encoded == null) {
-      return List.of();
-    }
-    byte[] bytes = new byte[encoded.remaining()];
-    encoded.duplicate().get(bytes);
-    List<PinEvent> events = new ArrayList<>();
-    try (DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes))) {
-      for (int left = in.readUnsignedShort(); left > 0; left--) {
-        events.add(
-            new PinEvent(
-                Instant.ofEpochMilli(in.readLong()),
-                PinEvent.Kind.of(in.readByte()),
-                in.readInt(),
-                in.readUTF(),
-                in.readUTF()));
-      }
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-    return List.copyOf(events);
   }
 }

@@ -10,7 +10,6 @@ import dev.pinfold.cql.pins.rows.Slots;
 import dev.pinfold.cql.pins.writers.Watermark;
 import dev.pinfold.cql.session.Cql;
 import dev.pinfold.pins.KeyRange;
-import dev.pinfold.pins.PinEvent;
 import dev.pinfold.pins.PinStore.Feed;
 import dev.pinfold.pins.PinStore.PinChange;
 import java.nio.ByteBuffer;
@@ -63,8 +62,12 @@ public final class FeedReader {
 
   private volatile Last last = new Last(0, 0);
 
-  /// A change with the entries that it added to its pin's history.
-  public record Entry(PinChange change, List<PinEvent> events) {}
+  /// A change with its details.
+  public record Entry(PinChange change, FeedPayload payload) {
+    private Entry(Change stored) {
+      this(stored.change(), FeedPayload.decode(stored.events()));
+    }
+  }
 
   /// A page of entries.
   ///
@@ -114,21 +117,18 @@ public final class FeedReader {
 
   /// See [dev.pinfold.pins.PinStore#changes].
   public Feed changes(KeyRange range, long after, int max) {
-    return changes(range, after, Long.MAX_VALUE, max);
-  }
-
-  /// Returns the settled changes of a range below `end`.
-  public Feed changes(KeyRange range, long after, long end, int max) {
     Watermark now = watermark.get();
     List<PinChange> page =
-        read(Index.PINS, range, after, now.and(new Watermark(end, 0)), max).stream()
-            .map(Change::change)
-            .toList();
+        read(Index.PINS, range, after, now, max).stream().map(Change::change).toList();
     return new Feed(
-        page,
-        page.isEmpty()
-            ? Math.max(after, idle(Math.min(end, now.horizon())))
-            : page.getLast().number());
+        page, page.isEmpty() ? Math.max(after, idle(now.horizon())) : page.getLast().number());
+  }
+
+  /// Returns the settled changes of a range of pins below `end`.
+  public List<Entry> entriesBelow(KeyRange range, long after, long end, int max) {
+    return read(Index.PINS, range, after, watermark.get().and(new Watermark(end, 0)), max).stream()
+        .map(Entry::new)
+        .toList();
   }
 
   /// Returns the changes that can have request events for the owners of a range, with their history
@@ -136,12 +136,7 @@ public final class FeedReader {
   public Entries entries(KeyRange owners, long after, int max) {
     Watermark now = watermark.get();
     List<Entry> page =
-        read(Index.OWNERS, owners, after, now, max).stream()
-            .map(each ->
-                new Entry(
-                    each.change(),
-                    Events.decode(each.events() == null ? null : each.events().duplicate())))
-            .toList();
+        read(Index.OWNERS, owners, after, now, max).stream().map(Entry::new).toList();
     // A range without events keeps up with the others, so that their positions can be merged.
     long idle = Math.max(idle(now.horizon()), owners.level() == 0 ? after : now.end() - 1);
     return new Entries(

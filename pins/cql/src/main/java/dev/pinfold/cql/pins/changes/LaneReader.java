@@ -34,7 +34,7 @@ final class LaneReader {
   ///
   /// @param writer distinguishes changes with the same number
   /// @param key see [dev.pinfold.pins.PinStore#keyOf]
-  /// @param events as [Events#encode] returns them
+  /// @param events an encoded [FeedPayload]
   record Change(PinChange change, int writer, long key, @Nullable ByteBuffer events) {
 
     long number() {

@@ -135,7 +135,11 @@ public final class Recovery implements AutoCloseable {
           cql.write(List.of(log.voids(segment, lane, key)));
         } else if (original) {
           derive(
-              dead, cid, number, row.getInstant("at"), Events.decode(row.getByteBuffer("events")));
+              dead,
+              cid,
+              number,
+              row.getInstant("at"),
+              FeedPayload.decode(row.getByteBuffer("events")).events());
         }
       }
     }

@@ -54,7 +54,12 @@ class FeedReaderTest {
     for (int i = 0; i < CHANGES; i++) {
       ChangeLog.Intent intent =
           new ChangeLog.Intent(
-              first + i, Samples.v1(i), false, Instant.EPOCH, List.of(), IntStream::empty);
+              first + i,
+              Samples.v1(i),
+              false,
+              Instant.EPOCH,
+              new FeedPayload(List.of(), "", 0),
+              IntStream::empty);
       writes.addAll(
           aborted.test(i)
               ? log.voids(reserved.segment(), intent)
