@@ -4,6 +4,8 @@ import dev.pinfold.base.Disk;
 import dev.pinfold.http.form.Arrival;
 import dev.pinfold.http.form.Spool;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
@@ -36,7 +38,10 @@ final class LocalUpload {
   private final Arrival arrival = new Arrival();
 
   private @Nullable Task task;
-  private @Nullable Thread thread;
+
+  /// The threads of the task, and of an abandoned one that it may be waiting for.
+  private final List<Thread> threads = new ArrayList<>();
+
   private volatile boolean closed;
 
   LocalUpload(PartDirectory parts, String name, Spool.Claim claim) {
@@ -174,7 +179,8 @@ final class LocalUpload {
         && !(task.early && abandoned)) {
       return task;
     }
-    Thread previous = thread;
+    threads.removeIf(thread -> !thread.isAlive());
+    List<Thread> previous = List.copyOf(threads);
     return start(
         new Task(
             () -> {
@@ -186,13 +192,13 @@ final class LocalUpload {
 
   private Task start(Task next) {
     task = next;
-    thread = Thread.ofPlatform().name("resumable-upload").daemon().start(next);
+    threads.add(Thread.ofPlatform().name("resumable-upload").daemon().start(next));
     return next;
   }
 
-  private static void await(@Nullable Thread other) {
+  private static void await(List<Thread> others) {
     try {
-      if (other != null) {
+      for (Thread other : others) {
         other.join();
       }
     } catch (InterruptedException _) {
@@ -216,15 +222,13 @@ final class LocalUpload {
     release(writer);
   }
 
-  /// Interrupts the background task, and waits for it.
+  /// Interrupts the background tasks, and waits for them.
   void stopTask() {
-    Thread running;
+    List<Thread> running;
     synchronized (this) {
-      running = thread;
+      running = List.copyOf(threads);
     }
-    if (running != null) {
-      running.interrupt();
-    }
+    running.forEach(Thread::interrupt);
     await(running);
   }
 }
