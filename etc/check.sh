@@ -10,7 +10,7 @@ readonly CHECKED_SCRIPTS=(dev .ci/run etc/{check,suites,native-libraries,find-to
   etc/compose/setup.sh etc/helm/pinfold/files/start-kubo.sh trials/acceptance/src/test/sh/{build-images,store-file,systemctl}.sh)
 
 # All files of this commit have passed Error Prone. Replace it with a later commit on which ./dev check has passed.
-readonly LINT_BASELINE=99ea7b1a
+readonly LINT_BASELINE=8f79ea78
 
 # Builds and starts ./pinfold as a user does. The product build has its own Maven profile and module list, so the test build
 # does not cover it. Removing the jar forces that build, even if the test build has run before.
