@@ -78,7 +78,8 @@ public final class InTurn {
     return (sorted[(sorted.length - 1) / 2] + sorted[sorted.length / 2]) / 2;
   }
 
-  private static boolean isSettled(double[] sorted) {
+  /// Returns whether there are enough rounds, and those next to the median are close to it.
+  public static boolean isSettled(double[] sorted) {
     int middle = sorted.length / 2;
     return sorted.length >= ROUNDS_MIN
         && sorted[middle + 1] - sorted[middle - 1] <= SPREAD_MAX * sorted[middle];

@@ -1,6 +1,7 @@
 package dev.pinfold.bench.served;
 
 import dev.pinfold.base.Disk;
+import dev.pinfold.bench.InTurn;
 import dev.pinfold.bench.PinLines;
 import dev.pinfold.bench.Report;
 import dev.pinfold.bench.Report.Goal;
@@ -11,7 +12,6 @@ import dev.pinfold.bench.served.harness.Plan;
 import dev.pinfold.bench.served.harness.Plan.Part;
 import dev.pinfold.bench.served.harness.Posts;
 import dev.pinfold.bench.served.harness.RawHttp;
-import dev.pinfold.bench.served.harness.ServerProcess;
 import dev.pinfold.systems.Kubo;
 import java.io.BufferedWriter;
 import java.io.IOException;
@@ -21,10 +21,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.ToDoubleFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +37,10 @@ final class IpfsClusterPart {
   private static final String IDLE = "MiB when idle, Pinfold's agent alone";
   private static final String LOADED = "MiB after three rounds, Pinfold's agent alone";
   private static final String COLD = "request to pinned, first round, per second";
+  private static final String THIRD = "request to pinned, third round, per second";
+  private static final String SINGLE = "one pin, request to pinned, ms";
+  private static final String ALL_IDLE = "MiB when idle, all processes";
+  private static final String ONE_PROCESS = "one process: ";
   private static final String RESTART = "restart, seconds";
   private static final String COMMAND = "pin ls CID on the command line, ms";
 
@@ -44,6 +50,12 @@ final class IpfsClusterPart {
   /// Measures a system, and adds the results to `figures` by name.
   private interface Workload {
     void run(PinningSystem system, Kubo daemon, Map<String, Double> figures) throws Exception;
+  }
+
+  private enum Form {
+    CLUSTER,
+    SEPARATE,
+    ONE_PROCESS
   }
 
   private interface Timed {
@@ -75,10 +87,7 @@ final class IpfsClusterPart {
       return;
     }
     switch (part) {
-      case IPFS_CLUSTER -> {
-        compare(part, "", roundPins, 1, false, this::small);
-        oneProcess();
-      }
+      case IPFS_CLUSTER -> compareForms();
       case IPFS_CLUSTER_WRITES -> {
         compare(part, "one peer: ", 0, 1, false, this::accept);
         compare(part, "three peers: ", 0, 3, false, this::accept);
@@ -91,32 +100,70 @@ final class IpfsClusterPart {
   private void compare(
       Part part, String prefix, int pins, int peers, boolean batching, Workload workload)
       throws Exception {
-    Map<String, Double> cluster = measure(true, peers, batching, workload);
-    Map<String, Double> pinfold = measure(false, peers, batching, workload);
-    pinfold.forEach(
-        (name, ours) -> {
-          double theirs = cluster.getOrDefault(name, Double.NaN);
-          String note =
-              "IPFS Cluster %s, ratio %s"
-                  .formatted(Report.print(theirs), Report.print(ours / theirs));
-          report.figure(part, prefix + name, pins, ours, "", goal(name, theirs), note);
-        });
+    var cluster = List.of(measure(Form.CLUSTER, peers, batching, workload));
+    report(part, prefix, pins, cluster, List.of(measure(Form.SEPARATE, peers, batching, workload)));
+  }
+
+  private void compareForms() throws Exception {
+    Map<Form, List<Map<String, Double>>> rounds = new EnumMap<>(Form.class);
+    for (int round = 0; round < (plan.quick() ? 1 : 5); round++) {
+      for (Form form : Form.values()) {
+        rounds
+            .computeIfAbsent(form, _ -> new ArrayList<>())
+            .add(measure(form, 1, false, this::small));
+      }
+    }
+    var cluster = rounds.getOrDefault(Form.CLUSTER, List.of());
+    report(
+        Part.IPFS_CLUSTER, "", roundPins, cluster, rounds.getOrDefault(Form.SEPARATE, List.of()));
+    report(
+        Part.IPFS_CLUSTER,
+        ONE_PROCESS,
+        roundPins,
+        cluster,
+        rounds.getOrDefault(Form.ONE_PROCESS, List.of()));
+  }
+
+  /// Reports the median of each figure's rounds.
+  private void report(
+      Part part,
+      String prefix,
+      int pins,
+      List<Map<String, Double>> cluster,
+      List<Map<String, Double>> pinfold) {
+    for (String name : pinfold.getFirst().keySet()) {
+      ToDoubleFunction<Map<String, Double>> figure = round -> round.getOrDefault(name, Double.NaN);
+      double theirs = InTurn.median(cluster, figure);
+      double ours = InTurn.median(pinfold, figure);
+      String note =
+          "IPFS Cluster %s, ratio %s".formatted(Report.print(theirs), Report.print(ours / theirs));
+      if (!Stream.of(cluster, pinfold)
+          .allMatch(
+              rounds -> InTurn.isSettled(rounds.stream().mapToDouble(figure).sorted().toArray()))) {
+        note += "; FEW ROUNDS: " + pinfold.size();
+      }
+      report.figure(part, prefix + name, pins, ours, "", goal(prefix + name, theirs), note);
+    }
   }
 
   private static @Nullable Goal goal(String name, double cluster) {
     return switch (name) {
       case IDLE -> Goal.atMost(80);
       case LOADED -> Goal.atMost(130);
-      case COLD -> Goal.atLeast(cluster);
+      case ALL_IDLE -> Goal.atMost(200);
+      case ONE_PROCESS + ALL_IDLE -> Goal.atMost(130);
+      case ONE_PROCESS + COLD -> Goal.atLeast(0.8 * cluster);
+      case ONE_PROCESS + THIRD -> Goal.atLeast(1.15 * cluster);
+      case ONE_PROCESS + SINGLE -> Goal.atMost(1.3 * cluster);
       case RESTART -> Goal.atMost(2 * cluster);
       case COMMAND -> Goal.atMost(100);
       default -> null;
     };
   }
 
-  private Map<String, Double> measure(
-      boolean cluster, int peers, boolean batching, Workload workload) throws Exception {
-    report.note("measuring " + (cluster ? "IPFS Cluster" : "Pinfold"));
+  private Map<String, Double> measure(Form form, int peers, boolean batching, Workload workload)
+      throws Exception {
+    report.note("measuring " + form);
     Path data = sets.empty("ipfs-cluster");
     List<Kubo> daemons = new ArrayList<>();
     Map<String, Double> figures = new LinkedHashMap<>();
@@ -125,9 +172,11 @@ final class IpfsClusterPart {
         daemons.add(Kubo.start());
       }
       try (PinningSystem system =
-          cluster
-              ? new IpfsClusterSystem(data, daemons, batching)
-              : new PinfoldSystem(plan, data, daemons, peer)) {
+          switch (form) {
+            case CLUSTER -> new IpfsClusterSystem(data, daemons, batching);
+            case SEPARATE -> new PinfoldSystem(plan, data, daemons, peer);
+            case ONE_PROCESS -> new PinfoldSystem(plan, data, daemons.getFirst());
+          }) {
         if (system instanceof IpfsClusterSystem real) {
           peer = real.firstPeer();
         }
@@ -147,10 +196,9 @@ final class IpfsClusterPart {
       throws Exception {
     Thread.sleep(SETTLE);
     figures.put(IDLE, PinningSystem.residentMiB(system.processes().getLast()));
-    figures.put("MiB when idle, all processes", system.residentMiB());
+    figures.put(ALL_IDLE, system.residentMiB());
     LocalContent content = new LocalContent(daemon, plan.directory().resolve("files"));
-    for (String name :
-        List.of(COLD, COLD.replace("first", "second"), COLD.replace("first", "third"))) {
+    for (String name : List.of(COLD, COLD.replace("first", "second"), THIRD)) {
       List<String> cids = content.add(roundPins);
       double cpu = system.cpuSeconds();
       figures.put(name, roundPins / seconds(() -> pinAll(system, cids)));
@@ -170,7 +218,7 @@ final class IpfsClusterPart {
         Thread.sleep(10);
       }
     }
-    figures.put("one pin, request to pinned, ms", median(millis));
+    figures.put(SINGLE, median(millis));
     ProcessBuilder show = system.showPin(cids.getFirst()).redirectErrorStream(true);
     figures.put(COMMAND, 1000 * medianSeconds(15, () -> requireOutput(show, cids.getFirst())));
   }
@@ -194,18 +242,6 @@ final class IpfsClusterPart {
     if (process.waitFor() != 0 || !output.contains(expected)) {
       throw new IllegalStateException(command.command() + " failed: " + output);
     }
-  }
-
-  private void oneProcess() throws Exception {
-    Path data = sets.empty("ipfs-cluster");
-    try (Kubo daemon = Kubo.start();
-        ServerProcess server = ServerProcess.start(plan, data, "--ipfs", daemon.api().toString())) {
-      Thread.sleep(SETTLE);
-      double memory = PinningSystem.residentMiB(server.handle());
-      String name = "MiB when idle, server and agent in one process";
-      report.figure(Part.IPFS_CLUSTER, name, 0, memory, "", Goal.atMost(160), "");
-    }
-    Disk.deleteTree(data);
   }
 
   /// Requests from 64 connections for content that no daemon has.
@@ -267,10 +303,10 @@ final class IpfsClusterPart {
       for (int i = 0; i < manyPins; i++) {
         out.write(
             """
-        {"cid":"%s","type":"pin","name":"file-%d","mode":"recursive","max_depth":-1,\
-        "replication_factor_min":1,"replication_factor_max":1,"allocations":["%s"],\
-        "metadata":{"user":"u%d"},"timestamp":"%s"}
-        """
+            {"cid":"%s","type":"pin","name":"file-%d","mode":"recursive","max_depth":-1,\
+            "replication_factor_min":1,"replication_factor_max":1,"allocations":["%s"],\
+            "metadata":{"user":"u%d"},"timestamp":"%s"}
+            """
                 .formatted(PinLines.cid(i), i, peer, i % 100, PinLines.created(i)));
       }
     }

@@ -34,6 +34,17 @@ final class PinfoldSystem implements PinningSystem {
     awaitPeers(daemons.size());
   }
 
+  /// Starts a server that runs the daemon's agent itself.
+  PinfoldSystem(Plan plan, Path data, Kubo daemon) throws IOException {
+    this.plan = plan;
+    this.data = data;
+    String[] options =
+        Stream.concat(Stream.of(ALL_PEERS), Stream.of("--ipfs=" + daemon.api()))
+            .toArray(String[]::new);
+    this.server = ServerProcess.start(plan, data, options);
+    awaitPeers(1);
+  }
+
   @Override
   public int clusterPort() {
     return server.clusterPort();
