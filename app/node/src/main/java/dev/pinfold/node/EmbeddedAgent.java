@@ -1,7 +1,7 @@
 package dev.pinfold.node;
 
 import dev.pinfold.agent.Agent;
-import dev.pinfold.agent.protocol.HttpCoordinator;
+import dev.pinfold.agent.protocol.Coordinator;
 import dev.pinfold.agent.session.AgentOptions;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.base.Threads;
@@ -17,7 +17,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,21 +37,16 @@ final class EmbeddedAgent implements AutoCloseable {
   private final String name;
   private final URI api;
   private final KuboClient kubo;
-  private final Supplier<HttpCoordinator> coordinators;
+  private final Coordinator coordinator;
   private final Semaphore stop = new Semaphore(0);
   private final Thread thread;
   private volatile boolean closed;
 
-  /// @param coordinators creates a client for the admin API with the current credentials
-  EmbeddedAgent(
-      String name,
-      URI api,
-      @Nullable String authorization,
-      Supplier<HttpCoordinator> coordinators) {
+  EmbeddedAgent(String name, URI api, @Nullable String authorization, Coordinator coordinator) {
     this.name = name;
     this.api = api;
     this.kubo = new KuboClient(api, authorization, KuboTimeouts.DEFAULT);
-    this.coordinators = coordinators;
+    this.coordinator = coordinator;
     this.thread =
         Thread.ofPlatform().name("agent " + name).daemon().unstarted(Threads.restarting(this::run));
   }
@@ -61,19 +55,12 @@ final class EmbeddedAgent implements AutoCloseable {
     thread.start();
   }
 
-  /// Restarts the agent with a new client for the admin API.
-  void reconnect() {
-    stop.release();
-  }
-
   private void run() {
     try {
       String peer = awaitDaemon();
-      while (peer != null && !closed) {
-        try (HttpCoordinator coordinator = coordinators.get();
-            Agent agent =
-                new Agent(
-                    options(peer), kubo, coordinator, Clock.systemUTC(), new SecureRandom())) {
+      if (peer != null && !closed) {
+        try (Agent agent =
+            new Agent(options(peer), kubo, coordinator, Clock.systemUTC(), new SecureRandom())) {
           agent.start();
           LOG.info("started the agent of peer {} for the IPFS daemon at {}", peer, api);
           stop.acquire();

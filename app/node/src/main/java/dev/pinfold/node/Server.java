@@ -6,17 +6,18 @@ import dev.pinfold.base.ErrorCodes;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.base.TaskBoard;
+import dev.pinfold.http.Api;
 import dev.pinfold.model.Pin;
 import dev.pinfold.node.config.CertificateFiles;
 import dev.pinfold.node.config.Endpoint;
 import dev.pinfold.node.config.NodeConfig;
 import dev.pinfold.node.config.PrivateFiles;
-import dev.pinfold.node.config.TlsConfig;
 import dev.pinfold.node.config.value.Secret;
 import dev.pinfold.node.doctor.LoopbackNames;
 import dev.pinfold.node.documents.DocumentsListener;
 import dev.pinfold.node.gateway.GatewayStartup;
 import dev.pinfold.node.lifecycle.Closing;
+import dev.pinfold.node.listen.DirectChannel;
 import dev.pinfold.node.listen.Listener;
 import dev.pinfold.node.log.Logs;
 import dev.pinfold.node.role.CertificateMonitor;
@@ -27,7 +28,6 @@ import dev.pinfold.pins.service.Owners;
 import dev.pinfold.pins.service.Peers;
 import dev.pinfold.pins.service.PinService;
 import dev.pinfold.pins.service.Services;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.security.SecureRandom;
@@ -35,11 +35,9 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -79,7 +77,6 @@ public final class Server implements AutoCloseable {
   private final List<Listener> listeners;
   private final LostThreads threads;
   private final Closing closing;
-  private final List<EmbeddedAgent> agents = new CopyOnWriteArrayList<>();
   private volatile @Nullable Secret adminToken;
   private boolean closed;
 
@@ -153,7 +150,7 @@ public final class Server implements AutoCloseable {
     }
     Server server = new Server(process, node, listeners, threads, closing);
     for (int i = 1; i <= instantPeers; i++) {
-      HttpCoordinator coordinator = server.coordinator(server.localAdminUri());
+      HttpCoordinator coordinator = server.coordinator();
       closing.add("peer coordinator", coordinator::close);
       InstantPeer peer =
           InstantPeer.start(
@@ -173,43 +170,30 @@ public final class Server implements AutoCloseable {
   /// @param authorization the value of the daemon's `Authorization` header; null if none is needed
   /// @throws ProblemException `admin_api_disabled` if there is no admin API for the agent to use
   public synchronized void startAgent(String name, URI daemon, @Nullable String authorization) {
-    URI admin = localAdminUri();
-    EmbeddedAgent agent = new EmbeddedAgent(name, daemon, authorization, () -> coordinator(admin));
-    agents.add(agent);
+    HttpCoordinator coordinator = coordinator();
+    closing.add("agent coordinator", coordinator::close);
+    EmbeddedAgent agent = new EmbeddedAgent(name, daemon, authorization, coordinator);
     closing.add("agent", agent::close);
     agent.start();
   }
 
-  private HttpCoordinator coordinator(URI admin) {
-    Secret token = adminToken;
-    TlsConfig tls = config.admin().endpoint().tls();
+  private HttpCoordinator coordinator() {
+    Api admin =
+        listener(config.admin().endpoint())
+            .map(Listener::api)
+            .orElseThrow(() ->
+                new ProblemException(
+                    Problem.of(
+                        Problem.Kind.INVALID,
+                        ErrorCodes.ADMIN_API_DISABLED,
+                        "Peers inside the server need the admin API. Set admin.enabled to true.")));
     return new HttpCoordinator(
-        admin,
-        token == null ? null : token.text(),
-        COORDINATOR_CALL,
-        tls == null ? null : OwnCertificate.trusting(tls));
+        new DirectChannel(admin, config.limits(), this::authorization), null, COORDINATOR_CALL);
   }
 
-  /// Returns the address at which this process reaches its own admin API.
-  private URI localAdminUri() {
-    Endpoint endpoint = config.admin().endpoint();
-    InetSocketAddress address = address(endpoint);
-    if (address == null) {
-      throw new ProblemException(
-          Problem.of(
-              Problem.Kind.INVALID,
-              ErrorCodes.ADMIN_API_DISABLED,
-              "Peers inside the server need the admin API. Set admin.enabled to true."));
-    }
-    InetAddress bound = new InetSocketAddress(address.getHostString(), 0).getAddress();
-    InetAddress host = bound.isAnyLocalAddress() ? InetAddress.getLoopbackAddress() : bound;
-    String literal = host.getHostAddress();
-    return URI.create(
-        "%s://%s:%s"
-            .formatted(
-                endpoint.tls() == null ? "http" : "https",
-                literal.contains(":") ? "[" + literal + "]" : literal,
-                address.getPort()));
+  private @Nullable String authorization() {
+    Secret token = adminToken;
+    return token == null ? null : "Bearer " + token.text();
   }
 
   /// Reloads the configuration on each `SIGHUP`. An invalid configuration is logged and the
@@ -235,10 +219,7 @@ public final class Server implements AutoCloseable {
     node.take(changed);
     Optional.ofNullable(node.documents()).ifPresent(documents -> documents.take(changed));
     certificates.watch(CertificateFiles.of(config, changed));
-    if (!Objects.equals(adminToken, changed.admin().token())) {
-      adminToken = changed.admin().token();
-      agents.forEach(EmbeddedAgent::reconnect);
-    }
+    adminToken = changed.admin().token();
     Logs.apply(changed.log());
     Logs.driver(changed.cql().driverLog());
     Set<String> waiting = new TreeSet<>(SettingsWatch.differing(config.given(), changed.given()));
@@ -296,16 +277,12 @@ public final class Server implements AutoCloseable {
     return documents == null ? null : documents.uri();
   }
 
-  private @Nullable InetSocketAddress address(Endpoint endpoint) {
-    return listeners.stream()
-        .filter(listener -> listener.name().equals(endpoint.api()))
-        .map(Listener::address)
-        .findAny()
-        .orElse(null);
+  private Optional<Listener> listener(Endpoint endpoint) {
+    return listeners.stream().filter(listener -> listener.name().equals(endpoint.api())).findAny();
   }
 
   private URI uri(Endpoint endpoint) {
-    InetSocketAddress address = address(endpoint);
+    InetSocketAddress address = listener(endpoint).map(Listener::address).orElse(null);
     String scheme = endpoint.tls() == null ? "http" : "https";
     return address == null
         ? URI.create(scheme + ":disabled")

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.http.Api;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.PinSpec;
 import dev.pinfold.node.config.NodeConfig;
@@ -27,6 +28,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -61,6 +63,11 @@ class NodeTest {
     @Override
     public String name() {
       return name;
+    }
+
+    @Override
+    public @Nullable Api api() {
+      return null;
     }
 
     @Override

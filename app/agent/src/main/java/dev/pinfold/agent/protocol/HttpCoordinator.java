@@ -70,7 +70,7 @@ public final class HttpCoordinator implements Coordinator, AutoCloseable {
     T read(JsonNode line) throws IOException;
   }
 
-  private final ServerFailover servers;
+  private final ServerChannel servers;
   private final @Nullable String token;
   private final Duration timeout;
 
@@ -99,11 +99,18 @@ public final class HttpCoordinator implements Coordinator, AutoCloseable {
   /// is not ready.
   public HttpCoordinator(
       List<URI> bases, @Nullable String token, Duration timeout, @Nullable SSLContext tls) {
+    this(
+        new ServerFailover(
+            bases, base -> new HttpEndpoint(base, timeout, tls, HttpEndpoint.Option.SYSTEM_PROXY)),
+        token,
+        timeout);
+  }
+
+  /// Creates a client that uses a channel, and closes it.
+  public HttpCoordinator(ServerChannel servers, @Nullable String token, Duration timeout) {
+    this.servers = servers;
     this.token = token;
     this.timeout = timeout;
-    this.servers =
-        new ServerFailover(
-            bases, base -> new HttpEndpoint(base, timeout, tls, HttpEndpoint.Option.SYSTEM_PROXY));
   }
 
   /// Registers a new peer's token. This client must have a join token.

@@ -19,7 +19,7 @@ import java.util.function.Function;
 /// connections, so a long poll would otherwise block until its timeout.
 ///
 /// Thread-safe.
-final class ServerFailover implements AutoCloseable {
+final class ServerFailover implements ServerChannel {
 
   private static final System.Logger LOG = System.getLogger(ServerFailover.class.getName());
   private static final Duration INTERVAL = Duration.ofSeconds(1);
@@ -44,7 +44,8 @@ final class ServerFailover implements AutoCloseable {
   }
 
   /// Sends a request to the current server. A failover aborts the request.
-  Response send(Request request, Deadline deadline) throws IOException {
+  @Override
+  public Response send(Request request, Deadline deadline) throws IOException {
     return current.send(request.retried(true), deadline);
   }
 

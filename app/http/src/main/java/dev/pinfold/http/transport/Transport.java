@@ -23,10 +23,18 @@ public interface Transport {
   @Nullable String rawQuery();
 
   /// The first value of a header.
-  @Nullable String header(String name);
+  default @Nullable String header(String name) {
+    List<String> values = headers(name);
+    return values.isEmpty() ? null : values.getFirst();
+  }
 
   /// All values of a header, one for each line.
-  List<String> headers(String name);
+  default List<String> headers(String name) {
+    return requestHeaders().stream()
+        .filter(header -> header.name().equalsIgnoreCase(name))
+        .map(Header::value)
+        .toList();
+  }
 
   /// All headers in the order in which they were sent.
   List<Header> requestHeaders();
@@ -49,6 +57,7 @@ public interface Transport {
   long contentLength();
 
   /// Returns the next body bytes, or null at the end. The caller owns the buffer.
+  ///
   /// @param deadlineNanos a [System#nanoTime] value, after which the read fails with status 408
   /// @throws FailureException 400 if the body is not valid HTTP
   @Nullable ByteBuffer read(long deadlineNanos);

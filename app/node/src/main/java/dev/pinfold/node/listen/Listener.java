@@ -1,8 +1,10 @@
 package dev.pinfold.node.listen;
 
+import dev.pinfold.http.Api;
 import dev.pinfold.node.lifecycle.Closing;
 import java.net.InetSocketAddress;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Accepts network requests and passes them to an API.
 public interface Listener extends AutoCloseable {
@@ -10,7 +12,11 @@ public interface Listener extends AutoCloseable {
   /// Returns the API's name, for logs.
   String name();
 
+  /// Returns the API that it serves, or null for the gateway.
+  @Nullable Api api();
+
   /// Starts listening.
+  ///
   /// @throws dev.pinfold.base.ProblemException if the address cannot be bound
   void start();
 

@@ -25,6 +25,7 @@ public final class SocketListener implements Listener {
 
   private final Function<ListenerConfig, HttpListener> starter;
   private final ListenerConfig config;
+  private final @Nullable Api api;
   private @Nullable HttpListener listening;
 
   /// @param connections the maximum number of connections
@@ -32,8 +33,10 @@ public final class SocketListener implements Listener {
       Endpoint endpoint,
       NodeConfig config,
       int connections,
+      @Nullable Api api,
       Function<ListenerConfig, HttpListener> starter) {
     this.starter = starter;
+    this.api = api;
     LimitsConfig limits = config.limits();
     TlsConfig tls = endpoint.tls();
     this.config =
@@ -58,7 +61,7 @@ public final class SocketListener implements Listener {
         .<Listener>map(endpoint -> {
           Api api = apis.apply(endpoint);
           return new SocketListener(
-              endpoint, config, connections, own -> HttpListener.start(own, api, exposure));
+              endpoint, config, connections, api, own -> HttpListener.start(own, api, exposure));
         })
         .toList();
   }
@@ -69,6 +72,7 @@ public final class SocketListener implements Listener {
         config.gateway().endpoint(),
         config,
         connections(config),
+        null,
         own -> HttpListener.startContent(own, handler));
   }
 
@@ -86,6 +90,11 @@ public final class SocketListener implements Listener {
   @Override
   public String name() {
     return config.name();
+  }
+
+  @Override
+  public @Nullable Api api() {
+    return api;
   }
 
   @Override

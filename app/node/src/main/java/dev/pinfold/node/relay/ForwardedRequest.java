@@ -55,12 +55,6 @@ final class ForwardedRequest implements Transport {
   }
 
   @Override
-  public @Nullable String header(String name) {
-    List<String> values = headers(name);
-    return values.isEmpty() ? null : values.getFirst();
-  }
-
-  @Override
   public List<String> headers(String name) {
     List<String> values = new ArrayList<>();
     for (int i = 0; i < request.headers().size(); i += 2) {

@@ -80,6 +80,18 @@ public final class Response extends InputStream {
     this.keepAlive = line.startsWith("HTTP/1.1") && !"close".equalsIgnoreCase(header("Connection"));
   }
 
+  /// Creates a response that has not passed through a connection.
+  public Response(int status, List<Header> headers, InputStream body, long length) {
+    this.in = body;
+    this.release = _ -> {};
+    this.status = status;
+    this.headers = List.copyOf(headers);
+    this.chunked = false;
+    this.untilClose = false;
+    this.left = length;
+    this.keepAlive = false;
+  }
+
   private String statusLine() throws IOException {
     in.mark(1);
     if (in.read() == TLS_ALERT) {
