@@ -1,14 +1,10 @@
 package dev.pinfold.http.cluster;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import dev.pinfold.base.Disk;
 import dev.pinfold.base.ErrorCodes;
-import dev.pinfold.base.Interval;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.content.car.CarReader;
-import dev.pinfold.content.kubo.DaemonProblem;
 import dev.pinfold.http.cluster.UploadCommand.Format;
 import dev.pinfold.http.error.Failure;
 import dev.pinfold.http.fields.ExtensionFields;
@@ -24,13 +20,11 @@ import dev.pinfold.model.Cid;
 import dev.pinfold.model.PinSpec;
 import dev.pinfold.model.PlacementNotes;
 import dev.pinfold.model.Tier;
-import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.service.Owner;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -39,14 +33,10 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
-import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
-import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// One upload, from its source to the pin requests.
 ///
@@ -61,18 +51,11 @@ final class UploadRun implements AutoCloseable {
 
   private static final int ATTEMPTS = 3;
 
-  private static final Logger LOG = LoggerFactory.getLogger(UploadRun.class);
-  private static final Duration CLASS_CHECK_INTERVAL = Duration.ofSeconds(1);
   private static final int ROOT_NAME_CHARS_MAX = 1 << 20;
 
   // The memory for the buffers of an upload, and for a root without its name.
   private static final int BUFFER_BYTES = 384 << 10;
   private static final int ROOT_BYTES = 1 << 10;
-
-  // The daemon's time limit is the sum of a constant and of allowances for bytes and files.
-  private static final long TIMEOUT_SECONDS = 600;
-  private static final long BYTES_PER_SECOND_MIN = 256 << 10;
-  private static final long FILES_PER_SECOND_MIN = 10;
 
   private final Uploads uploads;
   private final UploadSource source;
@@ -82,6 +65,7 @@ final class UploadRun implements AutoCloseable {
   private final Dialect dialect;
   private final FormConverter converter;
   private final SpoolFile form;
+  private final UploadTransfer transfer;
   private final Arrival formArrival = new Arrival();
 
   /// The [keys][#key] of the blocks that the upload is known to contain.
@@ -90,16 +74,12 @@ final class UploadRun implements AutoCloseable {
   private final List<Added> roots = new ArrayList<>();
   private final Map<Cid, String> rootNames = new LinkedHashMap<>();
   private final Set<Cid> rootCids = rootNames.keySet();
-  private SpoolFile response;
   private Map<Cid, List<String>> allocations = Map.of();
 
   /// The names in the latest conversion of the form; null unless it contains files.
   private @Nullable FormTree tree;
 
   private @Nullable String site;
-
-  /// Whether the whole form is in the spool.
-  private boolean spooled;
 
   private long contentBytes;
   private long rootNameChars;
@@ -123,7 +103,9 @@ final class UploadRun implements AutoCloseable {
     this.converter = newConverter();
     this.form = uploads.spool().newFile(ownerNumber);
     this.blocks = uploads.spool().newFile(ownerNumber);
-    this.response = uploads.spool().newFile(ownerNumber);
+    this.transfer =
+        new UploadTransfer(
+            uploads, source, command, ownerNumber, form, converter, this::newConverter);
   }
 
   private FormConverter newConverter() {
@@ -148,15 +130,15 @@ final class UploadRun implements AutoCloseable {
           source.isStored()
               ? awaitFile(admission, early, storageClass)
               : receiveForm(admission, early, storageClass);
-      spooled = !source.isStored();
+      transfer.endArrival();
       owner.get().checkMayWrite();
       // The owner's class and the daemon's tags can change while the bytes arrive.
       admission.checkClass(storageClass);
       if (dependsOnRoots(storageClass)) {
         admission.checkKeptClasses(predictRoots());
-        storeUnpinned();
+        transfer.storeUnpinned();
       } else if (!stored) {
-        storeUnpinned();
+        transfer.storeUnpinned();
       }
       readResponse(admission);
       if (command.pinned()) {
@@ -196,7 +178,7 @@ final class UploadRun implements AutoCloseable {
 
   /// Returns the items of the daemon's response that are not roots.
   Stream<Added> otherItems() {
-    return response.lines().map(command::read).filter(item -> !command.isRoot(item));
+    return transfer.items().filter(item -> !command.isRoot(item));
   }
 
   /// Returns the allocated peers of a root.
@@ -231,7 +213,7 @@ final class UploadRun implements AutoCloseable {
     if (arrival == null) {
       return false;
     }
-    boolean stored = early && storeEarly(arrival, admission, storageClass);
+    boolean stored = early && transfer.storeEarly(arrival, admission, storageClass);
     try {
       arrival.awaitEnd();
     } catch (IOException e) {
@@ -253,7 +235,7 @@ final class UploadRun implements AutoCloseable {
     }
     CompletableFuture<Boolean> stored =
         CompletableFuture.supplyAsync(
-            () -> storeEarly(formArrival, admission, storageClass),
+            () -> transfer.storeEarly(formArrival, admission, storageClass),
             Thread.ofPlatform().name("upload-store").daemon()::start);
     try {
       convert(admission, form);
@@ -312,7 +294,7 @@ final class UploadRun implements AutoCloseable {
   }
 
   private void addRoot(Added root) {
-    checkRootCount(roots.size() + 1);
+    UploadTransfer.checkRootCount(roots.size() + 1);
     rootNameChars += root.name().length();
     if (rootNameChars > ROOT_NAME_CHARS_MAX) {
       throw UploadLimit.exceeded("characters in the names of all roots", ROOT_NAME_CHARS_MAX);
@@ -322,24 +304,12 @@ final class UploadRun implements AutoCloseable {
     rootNames.putIfAbsent(Objects.requireNonNull(root.cid()), root.name());
   }
 
-  private static void checkRootCount(int count) {
-    if (count > PinStore.BATCH_MAX) {
-      throw Failure.of(
-              400,
-              ErrorCodes.TOO_MANY_ROOTS,
-              "an upload can have at most "
-                  + PinStore.BATCH_MAX
-                  + " roots: split it, or put the files into a directory (wrap-with-directory)")
-          .raise();
-    }
-  }
-
   /// Identifies a block by its multihash, as the daemon does.
   private static String key(Cid cid) {
     return Cid.v1(Cid.RAW, cid.multihash()).toString();
   }
 
-  // ---- from the spool to the daemon
+  // ---- from the daemon to the pins
 
   /// Returns the roots without storing a block. A repeated upload keeps the class of its existing
   /// request, so the roots decide whether the daemon may store it.
@@ -356,141 +326,12 @@ final class UploadRun implements AutoCloseable {
           .raise();
     }
 
-    storeAgain(unpinned() + "&only-hash=true");
-    List<Cid> predicted =
-        response.lines().map(command::read).filter(command::isRoot).map(Added::cid).toList();
-    discardResponse();
-    return predicted;
-  }
-
-  private void discardResponse() {
-    response.close();
-    response = uploads.spool().newFile(ownerNumber);
-  }
-
-  /// Stores the bytes while they arrive. Returns false after any failure, and a later call then
-  /// repeats the work or reports the cause.
-  private boolean storeEarly(Arrival arrival, UploadAdmission admission, String storageClass) {
-    StallDetector stall = new StallDetector();
-    Interval classChecks = Interval.started(uploads.clock(), CLASS_CHECK_INTERVAL);
-    try {
-      store(
-          unpinned(),
-          stall,
-          // A request cannot be tested for a disconnect while its body is read.
-          () -> arrival.isOpen() || (!arrival.isAbandoned() && source.isWanted() && !stall.check()),
-          in ->
-              new CountingStream(
-                  source.isStored() ? in : arrival.follow(in),
-                  _ -> {
-                    if (classChecks.take()) {
-                      admission.checkClass(storageClass);
-                    }
-                  }));
-      return true;
-    } catch (RuntimeException e) {
-      LOG.debug("an upload could not be stored while it arrived", e);
-      discardResponse();
-      return false;
-    }
-  }
-
-  private void storeUnpinned() {
-    StallDetector stall = new StallDetector();
-    boolean watched = command.pinned() && command.format() == Format.FILES;
-    try {
-      store(unpinned(), stall, () -> source.isWanted() && !(watched && stall.check()), in -> in);
-    } catch (ProblemException e) {
-      if (!stall.hasStalled()) {
-        throw e;
-      }
-      // This yields the roots. Their measurement then fails, and the content is stored again.
-      storeAgain(unpinned() + "&only-hash=true");
-    }
-  }
-
-  private String unpinned() {
-    return command.format() == Format.CARS ? "pin-roots=false" : "pin=false";
-  }
-
-  private void storeAgain(String options) {
-    discardResponse();
-    store(options, new StallDetector(), source::isWanted, in -> in);
-  }
-
-  private void store(
-      String options,
-      StallDetector stall,
-      BooleanSupplier wanted,
-      UnaryOperator<InputStream> filter) {
-    long seconds =
-        TIMEOUT_SECONDS
-            + (spooled ? form.size() : source.length()) / BYTES_PER_SECOND_MIN
-            + (spooled ? converter.files() : source.filesMax()) / FILES_PER_SECOND_MIN;
-    String query =
-        (command.query().isEmpty() ? "" : command.query() + "&")
-            + options
-            + "&timeout="
-            + seconds
-            + "s";
-    int[] rootCount = {0};
-    FormConverter sent = source.isStored() ? newConverter() : converter;
-    try (FormPipe pipe =
-        source.isStored() ? new FormPipe(out -> source.convert(sent, this::forward, out)) : null) {
-      uploads
-          .daemon()
-          .content(wanted)
-          .store(
-              command.format().command,
-              query,
-              sent.contentType(),
-              new CountingStream(
-                  filter.apply(pipe == null ? form.read() : pipe), _ -> stall.progress()),
-              line -> {
-                Added item = command.read(new String(line, UTF_8));
-                if (command.isRoot(item)) {
-                  checkRootCount(++rootCount[0]);
-                  stall.progress();
-                } else if (item.cid() != null) {
-                  stall.entry();
-                }
-                response.writeLine(item.line());
-              });
-    } catch (ProblemException e) {
-      if (DaemonProblem.is(e, ErrorCodes.DAEMON_LACKS_COMMAND) && command.format() == Format.CARS) {
-        throw Failure.of(
-                501,
-                ErrorCodes.CAR_NOT_SUPPORTED,
-                "the IPFS daemon does not support CAR files: import them on another daemon with"
-                    + " \"ipfs dag import\", and pin their roots")
-            .raise();
-      }
-      throw e;
-    }
-  }
-
-  /// Copies a file of a stored source, whose size and blocks have been checked.
-  private void forward(String name, InputStream content, OutputStream out) throws IOException {
-    if (command.format() != Format.CARS) {
-      content.transferTo(out);
-      return;
-    }
-    CarReader.copy(
-        content,
-        out,
-        new CarReader.Listener() {
-          @Override
-          public void root(Cid cid) {}
-
-          @Override
-          public void block(Cid cid, long bytes) {}
-        });
+    return transfer.computeRoots();
   }
 
   private void readResponse(UploadAdmission admission) {
-    response
-        .lines()
-        .map(command::read)
+    transfer
+        .items()
         .forEach(item -> {
           Cid cid = item.cid();
           if (cid != null) {
@@ -523,10 +364,10 @@ final class UploadRun implements AutoCloseable {
         }
       }
       uploads.daemon().content(source::isWanted).awaitCollection();
-      storeAgain(
+      transfer.storeAgain(
           command.canPinItsRoots() && admission.claim(List.copyOf(rootCids))
               ? TemporaryPin.ADD_OPTIONS
-              : unpinned());
+              : transfer.unpinned());
     }
   }
 
@@ -539,6 +380,6 @@ final class UploadRun implements AutoCloseable {
 
   @Override
   public void close() {
-    response.close();
+    transfer.close();
   }
 }
