@@ -85,6 +85,8 @@ final class KeyspaceServers implements AutoCloseable {
 
   /// Runs a command on a keyspace in several processes, each with its `--share`.
   void inShares(int shares, String target, String... command) throws Exception {
+    // Only a process that has all pins runs long enough for the optimizing compiler.
+    Plan plan = shares == 1 ? commands.withJvmOption("-XX:TieredStopAtLevel=4") : commands;
     Crew.run(
         shares,
         (index, _) -> {
@@ -92,7 +94,7 @@ final class KeyspaceServers implements AutoCloseable {
           words.addAll(List.of(ring.serverOptions(target)));
           words.add("--share=" + new Share(index, shares));
           words.add("--data=" + ring.directory().resolve(target + "-work"));
-          ServerProcess.run(commands, words.toArray(String[]::new));
+          ServerProcess.run(plan, words.toArray(String[]::new));
         });
   }
 

@@ -87,9 +87,7 @@ final class RangesPart {
     try (receiver;
         servers) {
       load();
-      while (servers.count() < plan.firstServers()) {
-        servers.add();
-      }
+      servers.add();
       try (SimulatedPeers _ = SimulatedPeers.resting(servers.first());
           CqlPinStore store = BenchRing.store(ring.open(KEYSPACE, 1), Clock.systemUTC(), "bench")) {
         subscribe(store);
@@ -107,10 +105,12 @@ final class RangesPart {
 
   private void measure(CqlPinStore store, int count) throws Exception {
     report.note("servers: " + count);
+    awaitRest();
     while (servers.count() < count) {
       servers.add();
+      // One node on a shared core cannot serve the scans of eight starting servers at once.
+      awaitRest();
     }
-    awaitRest();
     double[] idle = servers.during(_ -> true, () -> Thread.sleep(IDLE_WINDOW));
     figure(
         "statements of a server without changes",
