@@ -27,6 +27,7 @@ final class KeyspaceServers implements AutoCloseable {
 
   private final BenchRing ring;
   private final String keyspace;
+  private final Plan optimized;
   private final Plan commands;
   private final Path key;
   private final List<ServerProcess> servers = new ArrayList<>();
@@ -34,12 +35,8 @@ final class KeyspaceServers implements AutoCloseable {
   KeyspaceServers(BenchRing ring, String keyspace) throws IOException {
     this.ring = ring;
     this.keyspace = keyspace;
-    this.commands =
-        Plan.parse(
-            new String[] {
-              "--data", ring.directory().toString(), "--jvm", "-XX:TieredStopAtLevel=1"
-            },
-            Set.of());
+    this.optimized = Plan.parse(new String[] {"--data", ring.directory().toString()}, Set.of());
+    this.commands = optimized.withJvmOption("-XX:TieredStopAtLevel=1");
     this.key = ring.directory().resolve("webhooks.key");
     Disk.replace(key, "5a".repeat(32).getBytes(StandardCharsets.US_ASCII));
   }
@@ -86,7 +83,7 @@ final class KeyspaceServers implements AutoCloseable {
   /// Runs a command on a keyspace in several processes, each with its `--share`.
   void inShares(int shares, String target, String... command) throws Exception {
     // Only a process that has all pins runs long enough for the optimizing compiler.
-    Plan plan = shares == 1 ? commands.withJvmOption("-XX:TieredStopAtLevel=4") : commands;
+    Plan plan = shares == 1 ? optimized : commands;
     Crew.run(
         shares,
         (index, _) -> {
