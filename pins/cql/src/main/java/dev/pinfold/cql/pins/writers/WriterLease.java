@@ -171,9 +171,11 @@ final class WriterLease {
     return false;
   }
 
-  /// Records the cause of a failed renewal, for later errors.
+  /// Records the cause of a failed renewal, for later errors. The end of this lease is not a cause.
   void failed(ProblemException e) {
-    failure = e;
+    if (!e.problem().code().equals(ErrorCodes.STORE_LEASE_LOST)) {
+      failure = e;
+    }
   }
 
   /// Forbids writes shortly before others may take the id, and after.
