@@ -40,6 +40,7 @@ public final class CqlBenchmark {
       case CONDITIONAL -> new ConditionalPart(plan, ring, report).run();
       case SCALE_OUT -> new ScaleOutPart(plan, ring, report).run();
       case RANGES -> new RangesPart(plan, ring, report).run();
+      case RESTORE -> new RestorePart(plan, ring, report).run();
       case COST -> new CostPart(plan, ring, report).run();
       case BATCH_COST -> new CostPart(plan, ring, report).runBatches();
     }

@@ -1,13 +1,22 @@
 package dev.pinfold.bench.cql;
 
+import dev.pinfold.backup.Archive;
+import dev.pinfold.backup.Export;
+import dev.pinfold.backup.targets.DirectoryTarget;
 import dev.pinfold.base.Disk;
 import dev.pinfold.bench.Crew;
+import dev.pinfold.bench.PinLines;
 import dev.pinfold.bench.served.harness.Plan;
 import dev.pinfold.bench.served.harness.ServerProcess;
 import dev.pinfold.pins.Share;
+import dev.pinfold.systems.Poll;
+import java.io.BufferedOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -30,9 +39,12 @@ final class KeyspaceServers implements AutoCloseable {
   private final Plan optimized;
   private final Plan commands;
   private final Path key;
+  private final Path archive;
   private final List<ServerProcess> servers = new ArrayList<>();
 
-  KeyspaceServers(BenchRing ring, String keyspace) throws IOException {
+  KeyspaceServers(BenchRing ring, String keyspace, Path archive) throws IOException {
+    Runtime.getRuntime().addShutdownHook(new Thread(ServerProcess::killAll));
+    this.archive = archive;
     this.ring = ring;
     this.keyspace = keyspace;
     this.optimized = Plan.parse(new String[] {"--data", ring.directory().toString()}, Set.of());
@@ -41,9 +53,26 @@ final class KeyspaceServers implements AutoCloseable {
     Disk.replace(key, "5a".repeat(32).getBytes(StandardCharsets.US_ASCII));
   }
 
-  /// Returns the directory of the keyspace's backups.
-  Path archive() {
-    return ring.directory().resolve(keyspace + "-backup");
+  /// Loads pins into the empty keyspace.
+  void load(int pins) throws Exception {
+    Path input = ring.directory().resolve("pins.json");
+    PinLines lines = new PinLines(false);
+    try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(input))) {
+      for (int number = 0; number < pins; number++) {
+        out.write(lines.line(number));
+      }
+    }
+    ring.open(keyspace, 1).close();
+    inShares(1, keyspace, "load", "--pinned", input.toString());
+  }
+
+  /// Waits for the first full backup.
+  Export awaitBackup() throws IOException, InterruptedException {
+    try (Archive opened = new Archive(new DirectoryTarget(archive), null)) {
+      Poll.every(1_000, Duration.ofHours(2))
+          .until("the backup is complete", () -> !Export.list(opened).isEmpty());
+      return Export.list(opened).getFirst();
+    }
   }
 
   int count() {
@@ -62,8 +91,8 @@ final class KeyspaceServers implements AutoCloseable {
   void add() throws IOException {
     List<String> options = new ArrayList<>(List.of(ring.serverOptions(keyspace)));
     Stream.of(
-            "backup.to=" + archive(),
-            "backup.content.to=" + archive() + "-content",
+            "backup.to=" + archive,
+            "backup.content.to=" + archive + "-content",
             "backup.verify-every=0s",
             "webhooks.allowed-networks=127.0.0.0/8",
             "webhooks.key-file=" + key,

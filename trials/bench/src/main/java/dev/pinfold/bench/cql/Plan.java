@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// @param optimized whether the nodes use the optimizing compiler
 /// @param heapMegabytes the heap of each node
 /// @param baseline the jar of another build for the part `cost`, or null
+/// @param data the directory that keeps the backup of the part `restore`, or null
 record Plan(
     Set<Part> parts,
     int nodes,
@@ -33,19 +34,21 @@ record Plan(
     boolean json,
     boolean optimized,
     int heapMegabytes,
-    @Nullable String baseline) {
+    @Nullable String baseline,
+    @Nullable Path data) {
 
   static final String USAGE =
       """
       Usage: ./dev bench-cql [OPTIONS] [PART...]
 
-      Parts: upsert conditional scale-out cost batch-cost ranges (default: all).
+      Parts: upsert conditional scale-out cost batch-cost ranges restore (default: all).
         --nodes N      Cassandra nodes (3); 1 starts faster, but is less representative
         --rounds N     rounds per comparison (5; with --quick 3)
         --quick        a short smoke test with small data sets
         --pins N       pins in a round of cost or batch-cost (4,000; with --quick 400)
-        --servers N    the most servers in the part ranges (4), whose keyspace has --pins pins
+        --servers N    the most servers in ranges and restore (4), whose keyspace has --pins pins
         --first N      the servers with which it starts (1); they double up to --servers
+        --data DIR     keep the backup of the part restore there, and reuse it in later runs
         --baseline JAR pinfold.jar of another checkout or package, which the part cost also measures
         --c1           run the nodes without the optimizing compiler, whose warm-up distorts short runs
         --heap MB      heap of each node; with a small one, flushes and compactions distort short runs
@@ -64,7 +67,8 @@ record Plan(
     SCALE_OUT,
     COST,
     BATCH_COST,
-    RANGES;
+    RANGES,
+    RESTORE;
 
     @Override
     public String word() {
@@ -81,6 +85,7 @@ record Plan(
     int pins = quick ? 400 : 4_000;
     boolean json = false;
     String baseline = null;
+    Path data = null;
     int nodes = 3;
     int firstServers = 1;
     int servers = 4;
@@ -92,6 +97,7 @@ record Plan(
         case "--quick", "--c1" -> {}
         case "--json" -> json = true;
         case "--baseline" -> baseline = file(word, words);
+        case "--data" -> data = directory(word, words);
         case "--pins" -> pins = number(word, words, PINS_MAX);
         case "--first" -> firstServers = number(word, words, NODES_MAX);
         case "--servers" -> servers = number(word, words, NODES_MAX);
@@ -112,7 +118,15 @@ record Plan(
         json,
         optimized,
         heap,
-        baseline);
+        baseline,
+        data);
+  }
+
+  private static Path directory(String option, Deque<String> words) {
+    if (words.isEmpty() || !Files.isDirectory(Path.of(words.element()))) {
+      throw new IllegalArgumentException(option + " requires an existing directory");
+    }
+    return Path.of(words.remove()).toAbsolutePath();
   }
 
   private static String file(String option, Deque<String> words) {

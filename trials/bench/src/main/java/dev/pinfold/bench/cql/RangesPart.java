@@ -1,17 +1,12 @@
 package dev.pinfold.bench.cql;
 
-import com.datastax.oss.driver.api.core.cql.Row;
-import dev.pinfold.backup.Archive;
 import dev.pinfold.backup.Export;
-import dev.pinfold.backup.targets.DirectoryTarget;
 import dev.pinfold.bench.PinLines;
 import dev.pinfold.bench.Report;
 import dev.pinfold.bench.Report.Goal;
 import dev.pinfold.bench.served.harness.RawHttp;
-import dev.pinfold.bench.served.harness.ServerProcess;
 import dev.pinfold.bench.served.harness.SimulatedPeers;
 import dev.pinfold.cql.pins.CqlPinStore;
-import dev.pinfold.cql.session.Cql;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
 import dev.pinfold.pins.Command;
@@ -20,16 +15,10 @@ import dev.pinfold.pins.PinBatches;
 import dev.pinfold.pins.Submission;
 import dev.pinfold.pins.service.Owners;
 import dev.pinfold.systems.Poll;
-import java.io.BufferedOutputStream;
 import java.io.IOException;
-import java.io.OutputStream;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
-import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.DoubleSummaryStatistics;
@@ -78,39 +67,32 @@ final class RangesPart {
     this.plan = plan;
     this.ring = ring;
     this.report = report;
-    this.servers = new KeyspaceServers(ring, KEYSPACE);
+    this.servers = new KeyspaceServers(ring, KEYSPACE, ring.directory().resolve("ranges-backup"));
   }
 
   void run() throws Exception {
-    Runtime.getRuntime().addShutdownHook(new Thread(ServerProcess::killAll));
-    Instant backedUp;
     try (receiver;
         servers) {
-      load();
+      report.note("loading the pins");
+      servers.load(plan.pins());
       servers.add();
       try (SimulatedPeers _ = SimulatedPeers.resting(servers.first());
           CqlPinStore store = BenchRing.store(ring.open(KEYSPACE, 1), Clock.systemUTC(), "bench")) {
         subscribe(store);
-        awaitBackup();
-        backedUp = Instant.now().plusSeconds(1).truncatedTo(ChronoUnit.SECONDS);
+        Export _ = servers.awaitBackup();
         for (int count = plan.firstServers(); count <= plan.servers(); count *= 2) {
           measure(store, count);
         }
       }
     }
-    for (int count = Math.max(2, plan.firstServers()); count <= plan.servers(); count *= 2) {
-      restore(count, backedUp);
-    }
   }
 
   private void measure(CqlPinStore store, int count) throws Exception {
     report.note("servers: " + count);
-    awaitRest();
     while (servers.count() < count) {
       servers.add();
-      // One node on a shared core cannot serve the scans of eight starting servers at once.
-      awaitRest();
     }
+    awaitRest();
     double[] idle = servers.during(_ -> true, () -> Thread.sleep(IDLE_WINDOW));
     figure(
         "statements of a server without changes",
@@ -165,19 +147,6 @@ final class RangesPart {
         "servers: " + amounts.length);
   }
 
-  private void load() throws Exception {
-    report.note("loading the pins");
-    Path input = ring.directory().resolve("pins.json");
-    PinLines lines = new PinLines(false);
-    try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(input))) {
-      for (int number = 0; number < plan.pins(); number++) {
-        out.write(lines.line(number));
-      }
-    }
-    ring.open(KEYSPACE, 1).close();
-    servers.inShares(1, KEYSPACE, "load", "--pinned", input.toString());
-  }
-
   /// Creates owners with a tier policy and a webhook.
   private void subscribe(CqlPinStore store) throws IOException {
     int port = servers.first().adminPort();
@@ -189,16 +158,6 @@ final class RangesPart {
       RawHttp.ask(port, "POST", "/v1/owners", "", owner).orThrow();
       RawHttp.ask(port, "POST", "/v1/owners/owner" + i + "/webhooks", "", webhook).orThrow();
       owners[i] = stored.ensure("owner" + i).number();
-    }
-  }
-
-  private void awaitBackup() throws Exception {
-    report.note("waiting for the full backup");
-    try (Archive opened = new Archive(new DirectoryTarget(servers.archive()), null)) {
-      POLL.until("the backup is complete", () -> !Export.list(opened).isEmpty());
-      Export export = Export.list(opened).getFirst();
-      double seconds = Duration.between(export.began(), export.ended()).toMillis() / 1e3;
-      figure("full backup beside the first scans", plan.pins() / seconds, "/s", null);
     }
   }
 
@@ -298,21 +257,5 @@ final class RangesPart {
     String what = "all owners' events after a kill";
     report.figure(
         Plan.Part.RANGES, what, plan.pins(), secondsSince(start), "s", Goal.atMost(30), note);
-  }
-
-  private void restore(int count, Instant to) throws Exception {
-    report.note("restoring in shares: " + count);
-    String target = "restored_" + count;
-    try (Cql cql = ring.open(target, 1)) {
-      servers.inShares(count, target, "restore", "--from=" + servers.archive(), "--to=" + to);
-      double[] pins = new double[count];
-      for (Row row : cql.rows(cql.prepare("SELECT stat, value FROM partition_stats").bind())) {
-        String[] stat = Objects.requireNonNull(row.getString("stat")).split("/load-", -1);
-        if (stat[0].equals("pins") && stat.length > 1) {
-          pins[Integer.parseInt(stat[1])] += (double) row.getLong("value");
-        }
-      }
-      share("a restore", pins);
-    }
   }
 }
