@@ -415,6 +415,23 @@ class WritersTest {
   }
 
   @Test
+  void isLate_writeFailsBecauseOfTheLateLease_staysTrue() {
+    WriterRow row = new WriterRow(0, WriterRow.newIncarnation(), null, 0, 0, "a node");
+    WriterLease lease =
+        Objects.requireNonNull(
+            WriterLease.take(
+                new WriterTable(shared),
+                LeaseTimes.DEFAULT,
+                Clock.systemUTC(),
+                nanos::get,
+                null,
+                row));
+    pass(9);
+    lease.failed(assertThrows(ProblemException.class, lease::stamp));
+    assertTrue(lease.isLate());
+  }
+
+  @Test
   void whoStoodStillForTooLongKnowsIt() {
     Writers asleep = writer();
     Writers awake = writer();
