@@ -15,8 +15,8 @@ public record Maintenance(
     double restoreSeconds,
     double checkSeconds,
     double checkBytes) {
-  // Pins per second of one process, measured on two cores that also ran Cassandra.
-  static final double BACKUP_RATE = 530;
+  // Pins per second of one process, measured on two cores that also ran the database.
+  static final double BACKUP_RATE = 1_400;
   private static final double LOAD_RATE = 2_400;
   private static final double CHECK_RATE = 8_600;
 

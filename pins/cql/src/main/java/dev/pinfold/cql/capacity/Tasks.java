@@ -77,14 +77,6 @@ final class Tasks {
         Double.MAX_VALUE,
         "increase backup.base-every");
     tasks.add(
-        "backup-changes",
-        TaskLoad.Scope.EVERY_SERVER,
-        "idempotency keys",
-        workload.operations(),
-        20_000,
-        1,
-        "send operation ids only where they are needed");
-    tasks.add(
         "feed-*",
         TaskLoad.Scope.DIVIDED,
         "changes",

@@ -301,8 +301,8 @@ class CapacityPlanTest {
 
   @Test
   void maintenance_moreServers_shortensEveryTask() {
-    CapacityPlan two = plan(Demands.of(2e8).changing(10, 0, 0, 2));
-    CapacityPlan eight = plan(Demands.of(2e8).changing(10, 0, 0, 8));
+    CapacityPlan two = plan(Demands.of(5e8).changing(10, 0, 0, 2));
+    CapacityPlan eight = plan(Demands.of(5e8).changing(10, 0, 0, 8));
     assertTrue(beyond(two, Severity.WARNING).contains("backup-exports"));
     assertFalse(beyond(eight, Severity.WARNING).contains("backup-exports"));
     assertEquals(two.maintenance().restoreSeconds() / 4, eight.maintenance().restoreSeconds());
@@ -313,11 +313,15 @@ class CapacityPlanTest {
 
   @Test
   void of_serversNotGiven_addsThoseForADailyBackup() {
-    CapacityPlan medium = plan(Demands.of(1e8).changing(10, 0, 0, 0));
+    CapacityPlan medium = plan(Demands.of(3e8).changing(10, 0, 0, 0));
     assertEquals(3, medium.workload().servers());
     assertFalse(beyond(medium, Severity.WARNING).contains("backup-exports"));
 
-    CapacityPlan large = plan(Demands.of(1e11).changing(10, 0, 0, 0));
+    assertFalse(
+        beyond(plan(Demands.of(1e11).changing(10, 0, 0, 0)), Severity.WARNING)
+            .contains("backup-exports"));
+
+    CapacityPlan large = plan(Demands.of(1e12).changing(10, 0, 0, 0));
     assertEquals(1_024, large.workload().servers());
     assertTrue(advice(large, "backup-exports").contains("increase backup.base-every"));
   }
