@@ -49,6 +49,11 @@ final class WriteJournal {
 
   private static final Duration ATTEMPT_TIMEOUT = Duration.ofSeconds(2);
   private static final int ATTEMPTS = 5;
+
+  /// The earlier attempts avoid a stalled node, and the last one waits for a busy cluster. Together
+  /// they end within [#KEPT], before the segment can be reused.
+  private static final Duration LAST_ATTEMPT_TIMEOUT = Duration.ofSeconds(14);
+
   private static final int CLAIMS_MAX = 32;
   private static final int ENTRY_BYTES = 256 << 10;
   private static final int ENTRIES_MAX = 30_000;
@@ -110,8 +115,7 @@ final class WriteJournal {
       // The condition is always true.
       inserts.add(
           cql.prepare(WRITE + "marks = NULL")
-              .bind(encode(segment, now, part), segment.kind(), (short) entries++, "")
-              .setTimeout(ATTEMPT_TIMEOUT));
+              .bind(encode(segment, now, part), segment.kind(), (short) entries++, ""));
     }
     for (int attempt = 1; !inserts.isEmpty(); attempt++) {
       inserts = unconfirmed(inserts, attempt == ATTEMPTS);
@@ -120,7 +124,10 @@ final class WriteJournal {
   }
 
   private List<Statement<?>> unconfirmed(List<Statement<?>> inserts, boolean isLastAttempt) {
-    List<Decided> results = Decided.all(cql, inserts);
+    Duration timeout = isLastAttempt ? LAST_ATTEMPT_TIMEOUT : ATTEMPT_TIMEOUT;
+    List<Decided> results =
+        Decided.all(
+            cql, inserts.stream().<Statement<?>>map(each -> each.setTimeout(timeout)).toList());
     List<Statement<?>> left = new ArrayList<>();
     for (int i = 0; i < inserts.size(); i++) {
       if (results.get(i).orThrow() instanceof Decision.Unknown unknown) {

@@ -7,14 +7,20 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.datastax.oss.driver.api.core.cql.BoundStatement;
 import com.datastax.oss.driver.api.core.cql.Row;
+import com.datastax.oss.driver.api.core.cql.Statement;
 import com.datastax.oss.driver.api.core.data.ByteUtils;
+import dev.pinfold.base.Problem;
 import dev.pinfold.cql.Emptying;
+import dev.pinfold.cql.GuardedCql;
 import dev.pinfold.cql.SharedKeyspace;
 import dev.pinfold.cql.session.Cql;
+import dev.pinfold.cql.session.Decision;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -81,6 +87,38 @@ class WriteJournalTest {
     assertEquals(3, other.replay(restart()));
     assertEquals(List.of(0, 1, 2), written());
     rows("test").forEach(row -> assertArrayEquals(value, ByteUtils.getArray(row.getByteBuffer(1))));
+  }
+
+  @Test
+  void append_busyCluster_waitsLongerInTheLastAttempt() {
+    Cql busy =
+        new GuardedCql(cql) {
+          @Override
+          protected void pass() {}
+
+          @Override
+          public void close() {}
+
+          @Override
+          public void write(List<? extends Statement<?>> statements) {
+            cql.write(statements);
+          }
+
+          @Override
+          public Decision decide(Statement<?> statement) {
+            return cql.decide(statement);
+          }
+
+          @Override
+          public CompletionStage<Decision> decideAsync(Statement<?> statement) {
+            Problem late = Problem.of(Problem.Kind.UNAVAILABLE, "store_timeout", "too slow");
+            return statement.getTimeout().toSeconds() < 5
+                ? CompletableFuture.completedStage(new Decision.Unknown(late))
+                : cql.decideAsync(statement);
+          }
+        };
+    new WriteJournal(busy, () -> now).append(write(1), null);
+    assertEquals(1, other.replay(restart()));
   }
 
   @Test
