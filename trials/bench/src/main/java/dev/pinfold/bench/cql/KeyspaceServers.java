@@ -120,7 +120,14 @@ final class KeyspaceServers implements AutoCloseable {
           words.addAll(List.of(ring.serverOptions(target)));
           words.add("--share=" + new Share(index, shares));
           words.add("--data=" + ring.directory().resolve(target + "-work"));
-          ServerProcess.run(plan, words.toArray(String[]::new));
+          try {
+            ServerProcess.run(plan, words.toArray(String[]::new));
+          } catch (IllegalStateException e) {
+            // The other shares would wait for this one, and their failures can hide its cause.
+            System.err.println(e.getMessage());
+            ServerProcess.killAll();
+            throw e;
+          }
         });
   }
 
