@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
 /// Sends the content of an [UploadRun] to the daemon, as often as necessary, and spools the latest
 /// response. Used by one thread at a time.
 final class UploadTransfer implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(UploadRun.class);
+  private static final Logger LOG = LoggerFactory.getLogger(UploadTransfer.class);
   private static final Duration CLASS_CHECK_INTERVAL = Duration.ofSeconds(1);
   // The daemon's time limit is the sum of a constant and of allowances for bytes and files.
   private static final long TIMEOUT_SECONDS = 600;

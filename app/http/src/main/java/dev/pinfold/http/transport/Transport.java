@@ -1,5 +1,7 @@
 package dev.pinfold.http.transport;
 
+import dev.pinfold.base.Problem;
+import dev.pinfold.base.ProblemException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
@@ -12,6 +14,12 @@ public interface Transport {
 
   /// The problem code for a client that has disconnected or stopped reading.
   String CLIENT_GONE = "client_gone";
+
+  /// Returns the exception that ends a handler without logging.
+  static ProblemException gone() {
+    return new ProblemException(
+        Problem.of(Problem.Kind.CANCELLED, CLIENT_GONE, "The client disconnected."));
+  }
 
   /// The method in upper case, as it was sent.
   String method();

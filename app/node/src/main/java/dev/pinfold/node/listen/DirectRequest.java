@@ -1,7 +1,5 @@
 package dev.pinfold.node.listen;
 
-import dev.pinfold.base.Problem;
-import dev.pinfold.base.ProblemException;
 import dev.pinfold.content.http.Deadline;
 import dev.pinfold.content.http.Request;
 import dev.pinfold.content.http.Response;
@@ -121,19 +119,14 @@ final class DirectRequest implements Transport {
       return count < 0 ? null : ByteBuffer.wrap(bytes, 0, count);
     } catch (IOException e) {
       failure = e;
-      throw gone();
+      throw Transport.gone();
     }
   }
 
   private void requireCaller() {
     if (aborted) {
-      throw gone();
+      throw Transport.gone();
     }
-  }
-
-  private static ProblemException gone() {
-    return new ProblemException(
-        Problem.of(Problem.Kind.CANCELLED, CLIENT_GONE, "The client disconnected."));
   }
 
   @Override

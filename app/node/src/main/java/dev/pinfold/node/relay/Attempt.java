@@ -1,7 +1,5 @@
 package dev.pinfold.node.relay;
 
-import dev.pinfold.base.Problem;
-import dev.pinfold.base.ProblemException;
 import dev.pinfold.http.Api;
 import dev.pinfold.http.limit.RequestPermit;
 import dev.pinfold.http.transport.Header;
@@ -57,16 +55,10 @@ final class Attempt implements Transport {
     return withheld ? AttemptResult.UNKNOWN : AttemptResult.ANSWERED;
   }
 
-  /// Returns the exception that ends a handler without logging.
-  static ProblemException gone() {
-    return new ProblemException(
-        Problem.of(Problem.Kind.CANCELLED, CLIENT_GONE, "The client disconnected."));
-  }
-
   private void release(int status) {
     if (withheld || !valid.test(status)) {
       withheld = true;
-      throw gone();
+      throw Transport.gone();
     }
     headers.forEach(Runnable::run);
   }
@@ -74,7 +66,7 @@ final class Attempt implements Transport {
   private void verifyGoingOn() {
     if (withheld || tenure.hasEnded()) {
       withheld = !client.begun();
-      throw gone();
+      throw Transport.gone();
     }
   }
 

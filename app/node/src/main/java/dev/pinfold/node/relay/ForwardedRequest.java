@@ -117,7 +117,7 @@ final class ForwardedRequest implements Transport {
     try {
       frame = link.poll(Duration.ofNanos(deadlineNanos - System.nanoTime()));
     } catch (ProblemException _) {
-      throw Attempt.gone();
+      throw Transport.gone();
     }
     if (frame == null) {
       throw Failure.bodyTooSlow().raise();
@@ -129,7 +129,7 @@ final class ForwardedRequest implements Transport {
     try {
       link.send(frame);
     } catch (ProblemException _) {
-      throw Attempt.gone();
+      throw Transport.gone();
     }
   }
 

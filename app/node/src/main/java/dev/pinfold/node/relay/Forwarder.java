@@ -17,8 +17,7 @@ import java.util.List;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import org.jspecify.annotations.Nullable;
 
-/// Forwards requests to a remote leader and copies its responses to the clients.
-/// Thread-safe.
+/// Forwards requests to a remote leader and copies its responses to the clients. Thread-safe.
 final class Forwarder {
 
   /// The leader closes a link after this idle time. A link is reused only within half of it.
@@ -164,7 +163,7 @@ final class Forwarder {
         return new Frame(frame);
       }
       if (call.body().hasEnded() && call.client().clientGone()) {
-        throw Attempt.gone();
+        throw Transport.gone();
       }
       Member.Leader now = member.leader();
       doubts = leader.equals(now) ? 0 : doubts + 1;
@@ -177,11 +176,10 @@ final class Forwarder {
   private static Frame.Head passHead(Frame frame, Transport client) {
     Frame.Head head = frame.json(Frame.Head.class);
     head.headers()
-        .forEach(
-            (name, values) -> {
-              client.setHeader(name, values.getFirst());
-              values.subList(1, values.size()).forEach(value -> client.addHeader(name, value));
-            });
+        .forEach((name, values) -> {
+          client.setHeader(name, values.getFirst());
+          values.subList(1, values.size()).forEach(value -> client.addHeader(name, value));
+        });
     return head;
   }
 
